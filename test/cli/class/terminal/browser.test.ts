@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import type { Browser, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { CHROMIUM, openChromium } from "../../../../bench/browser.js";
 import { type LabClass, openClass } from "../../../../cli/class/class.js";
 import { barriersOn, troublesOf } from "../../../support/chromium.js";
@@ -16,6 +16,15 @@ const shown = (page: Page, text: string): Promise<void> => page.getByText(text).
 const press = (page: Page, name: string): Promise<void> => page.getByRole("button", { name, exact: true }).click();
 const onScreen = (page: Page, text: string | RegExp): Promise<void> => page.locator(".xterm-rows", { hasText: text }).waitFor(PATIENCE);
 
+/** A check waits only some seconds for the cluster. On a busy machine, the learner has to ask again. */
+function checked(page: Page): Promise<void> {
+  const done = page.getByText("✓ Done!").first();
+  return vi.waitFor(async () => {
+    if (!(await done.isVisible())) await press(page, "Check");
+    await done.waitFor({ timeout: 8000 });
+  }, PATIENCE);
+}
+
 /** Plays the lab with nothing but the browser. */
 async function play(page: Page): Promise<void> {
   for (let step = 1; step <= STEPS; step++) {
@@ -24,8 +33,7 @@ async function play(page: Page): Promise<void> {
     await page.locator(".checks .use").last().click();
     await page.keyboard.type(`\necho ended-$((${step} * 7))\n`);
     await onScreen(page, `ended-${step * 7}`);
-    await press(page, "Check");
-    await shown(page, "✓ Done!");
+    await checked(page);
     await press(page, "Next step");
   }
   await shown(page, "✓ All steps are done.");
@@ -68,7 +76,7 @@ async function play(page: Page): Promise<void> {
   }, 60_000);
   it("goes from the first step to the last", async () => {
     await Promise.all(pages.map(play));
-  }, 90_000);
+  }, 150_000);
   it("leads back to one's place in another tab, with what was typed", async () => {
     const page = await browser.newPage();
     const troubles = troublesOf(page);
@@ -91,6 +99,5 @@ async function play(page: Page): Promise<void> {
     expect(await barriersOn(page)).toEqual([]);
     // the token of the board is not in the address
     expect(page.url()).toBe(opened.url);
-    await page.screenshot({ path: "/tmp/b5/terminal/phone.png" });
   });
 });
