@@ -57,7 +57,8 @@ export const nodeSelectorMatches = (selector: NodeSelector, node: SelectableNode
 
 /** nodeSelector and required node affinity together. Source: nodeaffinity.GetRequiredNodeAffinity. */
 export function fitsNodeAffinity(spec: PodSpec, node: SelectableNode): boolean {
-  for (const [key, value] of Object.entries(spec.nodeSelector ?? {})) if (node.labels[key] !== value) return false;
+  const { nodeSelector } = spec;
+  for (const key in nodeSelector) if (node.labels[key] !== nodeSelector[key]) return false;
   const required = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   return !required || nodeSelectorMatches(required, node);
 }

@@ -17,7 +17,18 @@ import type { Nominations } from "./nominations.js";
 import { type AffinityState, affinityState, judgeAffinity, type NamespaceLabels } from "./podaffinity.js";
 import { judgeSpread, type SpreadState, spreadState } from "./spread.js";
 import type { Pod } from "../volume/api.js";
-import { chooseVolumes, disksClash, NO_CHOICE, type PodClaims, podClaims, type VolumeChoice, type VolumeFacts, zonesConflict } from "./volumes.js";
+import {
+  chooseVolumes,
+  disksClash,
+  NO_CHOICE,
+  ownDisks,
+  type PodClaims,
+  podClaims,
+  remembered,
+  type VolumeChoice,
+  type VolumeFacts,
+  zonesConflict,
+} from "./volumes.js";
 
 /** The plugins that reject pods. They decide which changes may help a pod. */
 export type SchedulerPlugin =
@@ -51,8 +62,14 @@ export interface CycleState {
   /** The only nodes that the pod may run on. */
   readonly named: ReadonlySet<string> | undefined;
   readonly claims: PodClaims | undefined;
+  /** What is known about volumes, as of the beginning of the cycle. */
+  readonly volumes: VolumeFacts;
+  /** It has a node selector or a node affinity. */
+  readonly selectsNodes: boolean;
   /** It has volumes that may need to be attached. */
   readonly attaches: boolean;
+  /** It names disks that other pods may use. */
+  readonly hasDisks: boolean;
   readonly spread: SpreadState | undefined;
   readonly affinity: AffinityState | undefined;
   /** The pod's claims on devices; none for most pods. */
@@ -97,7 +114,10 @@ export function preFilter(info: PodInfo, facts: SchedulerFacts): CycleState | { 
     info,
     named,
     claims,
+    volumes: isAttached ? remembered(facts.volumes) : facts.volumes,
+    selectsNodes: pod.spec.nodeSelector !== undefined || pod.spec.affinity?.nodeAffinity !== undefined,
     attaches: isAttached,
+    hasDisks: ownDisks(pod).length > 0,
     spread,
     affinity,
     devices,
@@ -141,33 +161,36 @@ type FilterVerdict = { readonly choice: SchedulingChoice } | Rejection;
 
 /** The choices for the pod's claims when the node fits, or the first reason against it. */
 function judge(state: CycleState, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
-  const { info, claims } = state;
+  const { info, claims, volumes } = state;
   const { pod } = info;
-  const spec = node.node?.spec;
-  if (spec?.unschedulable && !(pod.spec.tolerations ?? []).some((t) => tolerates(t, UNSCHEDULABLE)))
+  if (node.isUnschedulable && !(pod.spec.tolerations ?? []).some((t) => tolerates(t, UNSCHEDULABLE)))
     return rejection("NodeUnschedulable", "node(s) were unschedulable", true);
   if (pod.spec.nodeName && pod.spec.nodeName !== node.name) return rejection("NodeName", "node(s) didn't match the requested node name", true);
-  if (untoleratedTaint(pod.spec.tolerations, spec?.taints, ["NoSchedule", "NoExecute"]))
+  if (node.taints && untoleratedTaint(pod.spec.tolerations, node.taints, ["NoSchedule", "NoExecute"]))
     return rejection("TaintToleration", "node(s) had untolerated taint(s)", true);
-  if (!matchesNodeAffinity(pod, node)) return rejection("NodeAffinity", "node(s) didn't match Pod's node affinity/selector", true);
+  if (state.selectsNodes && !matchesNodeAffinity(pod, node)) return rejection("NodeAffinity", "node(s) didn't match Pod's node affinity/selector", true);
   if (info.ports.some((port) => portTaken(port, node.ports)))
     return rejection("NodePorts", "node(s) didn't have free ports for the requested pod ports", false);
-  const short = fitResources(state, node);
-  if (short) return short;
-  if (disksClash(pod, node.pods.values())) return rejection("VolumeRestrictions", "node(s) had no available disk", false);
+  if (node.hasRoomFor !== info.requests) {
+    const short = fitResources(state, node);
+    if (short) return short;
+    // extended resources can come from devices, which change without the node
+    if (!state.extended) node.hasRoomFor = info.requests;
+  }
+  if (state.hasDisks && disksClash(pod, node.pods.values())) return rejection("VolumeRestrictions", "node(s) had no available disk", false);
   if (claims?.conflicts)
     return rejection(
       "VolumeRestrictions",
       "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod",
       false,
     );
-  if (state.attaches && exceedsVolumeLimits(pod, node, facts.volumes)) return rejection("NodeVolumeLimits", "node(s) exceed max volume count", false);
+  if (state.attaches && exceedsVolumeLimits(pod, node, volumes)) return rejection("NodeVolumeLimits", "node(s) exceed max volume count", false);
   let choice: SchedulingChoice = NO_CHOICE;
   if (claims) {
-    const chosen = chooseVolumes(claims, node, facts.volumes);
+    const chosen = chooseVolumes(claims, node, volumes);
     if ("reasons" in chosen) return { plugin: "VolumeBinding", reasons: chosen.reasons, unresolvable: true };
     choice = chosen;
-    if (zonesConflict(claims, node, facts.volumes)) return rejection("VolumeZone", "node(s) had no available volume zone", true);
+    if (zonesConflict(claims, node, volumes)) return rejection("VolumeZone", "node(s) had no available volume zone", true);
   }
   if (state.spread) {
     const verdict = judgeSpread(state.spread, pod, node);
@@ -197,6 +220,7 @@ function judge(state: CycleState, node: NodeInfo, facts: SchedulerFacts): Filter
 export function filterNode(state: CycleState, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
   const { cluster, nominations } = facts;
   const { info } = state;
+  if (nominations.isEmpty) return judge(state, node, facts);
   const awaited = nominations.on(node.name).filter((other) => other.key !== info.key && other.priority >= info.priority);
   if (awaited.length > 0) {
     for (const other of awaited) cluster.setPod(other, node.name);

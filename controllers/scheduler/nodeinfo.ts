@@ -9,6 +9,9 @@ import { MatchingPods, type PodMatcher, type PodsByNode } from "./matchingpods.j
 import { PlacedPreferences } from "./preferences.js";
 import { addTo, fromList, noResources, podRequests, type SchedulerResources } from "./resources.js";
 
+export const HOSTNAME = "kubernetes.io/hostname";
+export const ZONE = "topology.kubernetes.io/zone";
+
 export interface HostPort {
   readonly ip: string;
   readonly protocol: string;
@@ -41,9 +44,20 @@ export function hostPorts(pod: Pod): HostPort[] {
   return out;
 }
 
+const NONE: readonly never[] = [];
+const orNone = <T>(list: readonly T[] | undefined): readonly T[] => (list?.length ? list : NONE);
+
 const NO_SCALARS: SchedulerResources["scalars"] = new Map();
-/** Most pods request only cpu and memory, and these requests never change: they can share one empty map. */
-const small = (asked: SchedulerResources): SchedulerResources => (asked.scalars.size === 0 ? { ...asked, scalars: NO_SCALARS } : asked);
+/** The requests of the last pods. They never change, so the pods of one template can share them. */
+let recent: readonly SchedulerResources[] = [];
+const RECENT = 16;
+
+function shared(asked: SchedulerResources): SchedulerResources {
+  if (asked.scalars.size > 0) return asked;
+  const known = recent.find(({ cpu, memory, ephemeral }) => cpu === asked.cpu && memory === asked.memory && ephemeral === asked.ephemeral);
+  if (!known) recent = [{ ...asked, scalars: NO_SCALARS }, ...recent.slice(0, RECENT - 1)];
+  return known ?? recent[0];
+}
 
 export function podInfo(pod: Pod): PodInfo {
   const affinity = pod.spec.affinity;
@@ -51,12 +65,12 @@ export function podInfo(pod: Pod): PodInfo {
     pod,
     key: keyOf(pod),
     priority: pod.spec.priority ?? 0,
-    requests: small(podRequests(pod)),
-    nonZero: small(podRequests(pod, true)),
-    ports: hostPorts(pod),
-    affinity: affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
-    antiAffinity: affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
-    claims: claimKeysOf(pod),
+    requests: shared(podRequests(pod)),
+    nonZero: shared(podRequests(pod, true)),
+    ports: orNone(hostPorts(pod)),
+    affinity: orNone(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
+    antiAffinity: orNone(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
+    claims: orNone(claimKeysOf(pod)),
     owner: (pod.metadata.ownerReferences ?? []).find((o) => o.controller)?.uid ?? "",
   };
 }
@@ -71,18 +85,38 @@ export class NodeInfo {
   allocatable: SchedulerResources = noResources();
   maxPods = 0;
   node: Node | undefined;
+  // Copies of what is asked of hundreds of nodes for each pod: in a large cluster, each step into the Node object misses the processor's cache.
+  labels: Readonly<Record<string, string>> = {};
+  taints: Node["spec"]["taints"];
+  isUnschedulable = false;
+  hasHostname = false;
+  zone: string | undefined;
+  podCount = 0;
+  // What was found for the last pod holds for pods with the same requests, until the node changes. Source: the idea of upstream's opportunistic batching.
+  hasRoomFor: SchedulerResources | undefined;
+  scoredRequests: SchedulerResources | undefined;
+  scoredNonZero: SchedulerResources | undefined;
+  resourceScore = 0;
 
   constructor(readonly name: string) {}
 
-  get labels(): Readonly<Record<string, string>> {
-    return this.node?.metadata.labels ?? {};
-  }
-
   setNode(node: Node | undefined): void {
     this.node = node;
+    this.labels = node?.metadata.labels ?? {};
+    this.taints = node?.spec?.taints?.length ? node.spec.taints : undefined;
+    this.isUnschedulable = node?.spec?.unschedulable === true;
+    this.hasHostname = this.labels[HOSTNAME] !== undefined;
+    this.zone = this.labels[ZONE];
     const list = node?.status?.allocatable;
     this.allocatable = fromList(list);
     this.maxPods = Number(list?.pods ?? 0);
+    this.changed();
+  }
+
+  private changed(): void {
+    this.podCount = this.pods.size;
+    this.hasRoomFor = undefined;
+    this.scoredRequests = undefined;
   }
 
   count(info: PodInfo, sign: 1 | -1): void {
@@ -99,6 +133,7 @@ export class NodeInfo {
         if (at >= 0) this.ports.splice(at, 1);
       }
     }
+    this.changed();
   }
 }
 

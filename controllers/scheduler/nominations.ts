@@ -10,6 +10,10 @@ export class Nominations {
   private readonly nodes = new Map<string, string>();
   private readonly byNode = new Map<string, Map<string, PodInfo>>();
 
+  get isEmpty(): boolean {
+    return this.nodes.size === 0;
+  }
+
   set(info: PodInfo, node: string): void {
     this.delete(info.key);
     this.nodes.set(info.key, node);

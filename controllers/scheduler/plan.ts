@@ -4,6 +4,7 @@ import { type CycleState, filterNode, type SchedulerPlugin, preFilter, type Reje
 import type { NodeInfo, PodInfo } from "./nodeinfo.js";
 import { histogram, preempt } from "./preemption.js";
 import { chooseNode } from "./scores.js";
+import { NO_CHOICE } from "./volumes.js";
 import type { ResourceClaim } from "../runtime/resourceclaims.js";
 
 export interface NoFit {
@@ -56,7 +57,7 @@ export function planPod(info: PodInfo, facts: SchedulerFacts, start = 0): Schedu
   if (fitting.length) {
     const preferred = state.devices.length > 0 ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? []) : undefined;
     const node = chooseNode(info, fitting, facts, preferred);
-    return { node, choice: choices.get(node)!, next: (start + looked) % total };
+    return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + looked) % total };
   }
   const counts = new Map<string, number>();
   const plugins = new Set<SchedulerPlugin>();
@@ -90,6 +91,7 @@ function nominatedNode(state: CycleState, facts: SchedulerFacts): { readonly nod
 
 function filterAll(state: CycleState, all: readonly NodeInfo[], facts: SchedulerFacts, start: number) {
   const fitting: NodeInfo[] = [];
+  /** Only for nodes on which the pod gets volumes or devices. */
   const choices = new Map<NodeInfo, SchedulingChoice>();
   const rejected = new Map<NodeInfo, Rejection>();
   const limit = enough(all.length);
@@ -101,7 +103,7 @@ function filterAll(state: CycleState, all: readonly NodeInfo[], facts: Scheduler
     const result = filterNode(state, node, facts);
     if ("choice" in result) {
       fitting.push(node);
-      choices.set(node, result.choice);
+      if (result.choice !== NO_CHOICE) choices.set(node, result.choice);
     } else rejected.set(node, result);
   }
   return { fitting, choices, rejected, looked };

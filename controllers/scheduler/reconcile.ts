@@ -24,7 +24,7 @@ import { explainUnscheduledClaim, preempts, refused, explainSkippedPod, unschedu
 
 const NAME = "default-scheduler";
 /** How long one turn may plan, in milliseconds, before other work gets its turn. */
-const TURN_MS = 10;
+const TURN_MS = 4;
 /** Pods that wait for longer than this are tried again without a reason, in milliseconds. */
 const LEFTOVER_MS = 5 * 60_000;
 

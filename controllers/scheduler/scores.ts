@@ -36,6 +36,15 @@ export function balanceScore({ requests }: PodInfo, { requested, allocatable }: 
   return 50 + Math.trunc((50 + after - before) / 2);
 }
 
+function resourceScore(info: PodInfo, node: NodeInfo): number {
+  if (node.scoredRequests !== info.requests || node.scoredNonZero !== info.nonZero) {
+    node.resourceScore = WEIGHT.fit * fitScore(info, node) + WEIGHT.balance * balanceScore(info, node);
+    node.scoredRequests = info.requests;
+    node.scoredNonZero = info.nonZero;
+  }
+  return node.resourceScore;
+}
+
 /** Turns raw numbers into 0–100: the largest gets 100, or with `reverse` the smallest. */
 function normalize(raw: number[], reverse = false): number[] {
   const max = Math.max(...raw);
@@ -52,14 +61,10 @@ export function chooseNode(
 ): NodeInfo {
   if (nodes.length === 1) return nodes[0];
   const taints = normalize(
-    nodes.map(
-      (n) =>
-        n.node?.spec.taints?.filter((t) => t.effect === "PreferNoSchedule" && untoleratedTaint(info.pod.spec.tolerations, [t], ["PreferNoSchedule"])).length ??
-        0,
-    ),
+    nodes.map((n) => n.taints?.filter((t) => untoleratedTaint(info.pod.spec.tolerations, [t], ["PreferNoSchedule"])).length ?? 0),
     true,
   );
-  const preferred = normalize(nodes.map((n) => preferredNodeScore(info.pod, n)));
+  const preferred = info.pod.spec.affinity?.nodeAffinity && normalize(nodes.map((n) => preferredNodeScore(info.pod, n)));
   const spread = scoreSpread(info, nodes, cluster, serviceSelector);
   const near = scoreAffinity(info, nodes, cluster, namespaceLabels);
   const devices = deviceScore && normalize(nodes.map(deviceScore));
@@ -68,13 +73,12 @@ export function chooseNode(
   nodes.forEach((node, i) => {
     const score =
       WEIGHT.taints * taints[i] +
-      WEIGHT.nodeAffinity * preferred[i] +
-      WEIGHT.fit * fitScore(info, node) +
-      WEIGHT.balance * balanceScore(info, node) +
+      (preferred ? WEIGHT.nodeAffinity * preferred[i] : 0) +
+      resourceScore(info, node) +
       WEIGHT.spread * spread[i] +
       WEIGHT.podAffinity * near[i] +
       (devices ? WEIGHT.devices * devices[i] : 0);
-    const better = score - bestScore || best.pods.size - node.pods.size || (node.name < best.name ? 1 : -1);
+    const better = score - bestScore || best.podCount - node.podCount || (node.name < best.name ? 1 : -1);
     if (better > 0 || bestScore === Number.NEGATIVE_INFINITY) {
       best = node;
       bestScore = score;

@@ -3,13 +3,12 @@ import type { Selector } from "../../kinds/labels.js";
 import type { Pod } from "../volume/api.js";
 import { matchesNodeAffinity } from "./nodeaffinity.js";
 import type { PodsByNode } from "./matchingpods.js";
-import type { ClusterInfo, NodeInfo, PodInfo } from "./nodeinfo.js";
+import { type ClusterInfo, HOSTNAME, type NodeInfo, type PodInfo, ZONE } from "./nodeinfo.js";
 import { hasTopology, isIncluded, selectedPods, spreadConstraints } from "./spread.js";
 
-const HOSTNAME = "kubernetes.io/hostname";
 const DEFAULTS = [
   { topologyKey: HOSTNAME, maxSkew: 3 },
-  { topologyKey: "topology.kubernetes.io/zone", maxSkew: 5 },
+  { topologyKey: ZONE, maxSkew: 5 },
 ] as const;
 
 /** Their selectors match exactly the pods that they own. */
@@ -38,13 +37,15 @@ function defaultConstraints({ pod, owner }: PodInfo, cluster: ClusterInfo, servi
   return DEFAULTS.map((one) => ({ ...one, includes, pods }));
 }
 
+const domainOf = (node: NodeInfo, key: string): string | undefined => (key === ZONE ? node.zone : node.labels[key]);
+
 /** The pods of the group by the values of the topology key, for the values that fitting nodes have. */
 function podsByDomain(c: ScoredConstraint, fitting: readonly NodeInfo[], isCounted: (node: NodeInfo) => boolean): ReadonlyMap<string | undefined, number> {
   const domains = new Map<string | undefined, number>();
-  for (const node of fitting) domains.set(node.labels[c.topologyKey], 0);
+  for (const node of fitting) domains.set(domainOf(node, c.topologyKey), 0);
   for (const [node, pods] of c.pods) {
     if (!node.node || !isCounted(node)) continue;
-    const value = node.labels[c.topologyKey];
+    const value = domainOf(node, c.topologyKey);
     const before = domains.get(value);
     if (before !== undefined && c.includes(node)) domains.set(value, before + pods);
   }
@@ -64,10 +65,12 @@ export function scoreSpread(info: PodInfo, nodes: readonly NodeInfo[], cluster: 
     const isHost = c.topologyKey === HOSTNAME;
     const domains = isHost ? undefined : podsByDomain(c, scored, isCounted);
     const weight = Math.log((domains?.size ?? scored.length) + 2);
-    scored.forEach((node, i) => {
-      const value = node.labels[c.topologyKey];
-      if (value !== undefined) raw[i] += (domains ? (domains.get(value) ?? 0) : (c.pods.get(node) ?? 0)) * weight + c.maxSkew - 1;
-    });
+    for (let i = 0; i < scored.length; i++) {
+      const node = scored[i];
+      if (!(isHost ? node.hasHostname : domainOf(node, c.topologyKey) !== undefined)) continue;
+      const pods = domains ? domains.get(domainOf(node, c.topologyKey)) : c.pods.get(node);
+      raw[i] += (pods ?? 0) * weight + c.maxSkew - 1;
+    }
   }
   const rounded = raw.map(Math.round);
   const [least, most] = [Math.min(...rounded), Math.max(...rounded)];

@@ -31,6 +31,28 @@ export interface VolumeFacts extends CapacityFacts, LimitFacts {
   claimInUse(key: string): boolean;
 }
 
+function once<Key, Value>(find: (key: Key) => Value): (key: Key) => Value {
+  const known = new Map<Key, Value>();
+  return (key) => {
+    if (!known.has(key)) known.set(key, find(key));
+    return known.get(key) as Value;
+  };
+}
+
+/** The same facts for one scheduling cycle, which asks the same for each of hundreds of nodes. */
+export function remembered(facts: VolumeFacts): VolumeFacts {
+  const claimsIn = once((namespace: string) => once((name: string) => facts.claim(namespace, name)));
+  return {
+    ...facts,
+    claim: (namespace, name) => claimsIn(namespace)(name),
+    volume: once(facts.volume),
+    storageClass: once(facts.storageClass),
+    volumesFor: once(facts.volumesFor),
+    driver: once(facts.driver),
+    capacities: once(facts.capacities),
+  };
+}
+
 export interface PodClaims {
   readonly bound: readonly PersistentVolumeClaim[];
   /** Unbound claims that wait until their pod has a node. */
@@ -160,7 +182,7 @@ const ZONE_NAMES: Readonly<Record<string, string>> = {
 
 /** VolumeZone: labels of a bound volume name its zones, joined by `__`. A node without zone labels is in all of them. */
 export function zonesConflict(claims: PodClaims, node: NodeInfo, facts: VolumeFacts): boolean {
-  if (!ZONE_LABELS.some((key) => node.labels[key] !== undefined)) return false;
+  if (claims.bound.length === 0 || !ZONE_LABELS.some((key) => node.labels[key] !== undefined)) return false;
   for (const claim of claims.bound) {
     const volume = facts.volume(claim.spec.volumeName ?? "");
     for (const key of ZONE_LABELS) {
@@ -173,9 +195,11 @@ export function zonesConflict(claims: PodClaims, node: NodeInfo, facts: VolumeFa
   return false;
 }
 
+export const ownDisks = (pod: Pod): Volume[] => (pod.spec.volumes ?? []).filter((v) => v.gcePersistentDisk || v.awsElasticBlockStore || v.rbd || v.iscsi);
+
 /** Whether the pod's own volumes include a disk that it cannot share with another of these pods. */
 export function disksClash(pod: Pod, others: Iterable<{ readonly pod: Pod }>): boolean {
-  const mine = (pod.spec.volumes ?? []).filter((v) => v.gcePersistentDisk || v.awsElasticBlockStore || v.rbd || v.iscsi);
+  const mine = ownDisks(pod);
   if (mine.length === 0) return false;
   for (const other of others) if (clash(mine, other.pod)) return true;
   return false;
