@@ -20,7 +20,9 @@ export function createQueue(
    */
   const dirty = new Map<string, number>();
   const running = new Set<string>();
-  let waiting: string[] = [];
+  const waiting: string[] = [];
+  /** The waiting keys of a patient queue that do not wait for a quiet moment. */
+  const urgent = new Set<string>();
   const delayed = new Map<string, { due: number; timer: Timer; repeats?: Repeats }>();
   /** What starts the next work: the end of this turn, a quiet moment, or both. */
   const scheduled = { soon: false, quiet: false };
@@ -28,7 +30,7 @@ export function createQueue(
 
   const schedule = (): void => {
     if (stopped || waiting.length === 0 || running.size >= workers) return;
-    const when = patienceMs !== undefined && waiting.every((key) => options.patient?.(key) ?? true) ? "quiet" : "soon";
+    const when = patienceMs !== undefined && urgent.size === 0 ? "quiet" : "soon";
     if (scheduled[when]) return;
     scheduled[when] = true;
     if (patienceMs !== undefined) ctx.activity.begin();
@@ -45,7 +47,12 @@ export function createQueue(
     if (stopped) return;
     let taken = 0;
     while (taken < waiting.length && running.size < workers) void work(waiting[taken++]);
-    if (taken > 0) waiting = waiting.slice(taken);
+    waiting.splice(0, taken);
+  };
+
+  const enqueue = (key: string): void => {
+    waiting.push(key);
+    if (options.patient?.(key) === false) urgent.add(key);
   };
 
   const work = async (key: string): Promise<void> => {
@@ -53,6 +60,7 @@ export function createQueue(
     count.waits.observe((began - (dirty.get(key) ?? began)) / 1000);
     count.depth--;
     dirty.delete(key);
+    urgent.delete(key);
     running.add(key);
     if (patienceMs !== undefined) ctx.activity.begin();
     try {
@@ -68,7 +76,7 @@ export function createQueue(
     }
     running.delete(key);
     count.work.observe((performance.now() - began) / 1000);
-    if (dirty.has(key) && !stopped) waiting.push(key);
+    if (dirty.has(key) && !stopped) enqueue(key);
     schedule();
     ctx.activity.end();
   };
@@ -80,7 +88,7 @@ export function createQueue(
     count.depth++;
     if (patienceMs === undefined) ctx.activity.begin();
     // A running key waits again when it is done.
-    if (!running.has(key)) waiting.push(key);
+    if (!running.has(key)) enqueue(key);
     schedule();
   };
 
@@ -117,7 +125,7 @@ export function createQueue(
       if (patienceMs === undefined) for (const _ of dirty) ctx.activity.end();
       count.depth -= dirty.size;
       dirty.clear();
-      waiting = [];
+      waiting.length = 0;
     },
   };
 }

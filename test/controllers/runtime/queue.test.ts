@@ -56,6 +56,22 @@ describe("controller runtime: queue", () => {
     expect(log).toEqual(["p1", "q1"]);
   });
 
+  it("asks once for each key whether it can wait, and hurries for one that cannot", async () => {
+    const ctx = setup();
+    const asked: string[] = [];
+    const done: string[] = [];
+    const patient = (key: string): boolean => asked.push(key) > 0 && key !== "urgent";
+    ctx.activity.begin();
+    await new Promise<void>((resolve) => {
+      const reconcile = async (key: string): Promise<void> => void (done.push(key) === 3 && resolve());
+      const queue = createQueue(ctx, { name: "p", patienceMs: 60_000, patient, reconcile });
+      for (const key of ["a", "b", "urgent"]) queue.add(key);
+    });
+    ctx.activity.end();
+    await ctx.activity.idle();
+    expect(asked).toEqual(["a", "b", "urgent"]);
+  });
+
   it("is patient only for so long", async () => {
     const ctx = setup();
     ctx.activity.begin();
