@@ -1,3 +1,4 @@
+import { isAscii } from "node:buffer";
 import type { EntryBytes } from "./pack.js";
 import type { Encoded, KeyValue } from "./store.js";
 
@@ -5,14 +6,15 @@ import type { Encoded, KeyValue } from "./store.js";
 const MOST_CLOSED = 64 * 1024;
 
 /**
- * A live entry or a tombstone. Its bytes are kept as text, or compressed in a pack with other entries, or are made from the parsed form on demand. Text is used
- * because V8 compacts its own heap, while freed buffers leave holes in the system's memory.
+ * A live entry or a tombstone. Its bytes are kept as text, compressed in a pack with other entries, left in the file, or made from the parsed form on demand.
+ * Text is used because V8 compacts its own heap, while freed buffers leave holes in the system's memory.
  */
 export class StoredEntry implements KeyValue {
   memo: unknown;
   readonly seldomRead: boolean;
-  /** The number of bytes, which is known even if the bytes are not kept. */
-  readonly size: number;
+  /** Both are 0 until they are read from the pack. */
+  #size = 0;
+  #created: number;
   #bytes: Buffer | string | EntryBytes | undefined;
   #place = 0;
   readonly #form: Encoded["form"];
@@ -20,22 +22,37 @@ export class StoredEntry implements KeyValue {
   constructor(
     readonly key: string,
     readonly revision: number,
-    readonly created: number,
-    content: Encoded | Packed,
+    created: number,
+    content: Encoded | (Packed & Pick<Encoded, "seldomRead">),
   ) {
+    this.#created = created;
     if ("pack" in content) {
-      this.size = content.pack.sizeOf(content.place);
-      this.seldomRead = true;
+      this.seldomRead = content.seldomRead ?? true;
       this.moveTo(content);
       return;
     }
     const { bytes, memo, seldomRead = false, form } = content;
-    this.size = Buffer.byteLength(bytes);
+    this.#size = Buffer.byteLength(bytes);
     // text that is not ASCII would need twice the memory
-    this.#bytes = this.size === bytes.length ? bytes : Buffer.from(bytes as string);
+    this.#bytes = this.#size === bytes.length ? bytes : Buffer.from(bytes as string);
     this.#form = form;
     this.memo = memo;
     this.seldomRead = seldomRead;
+  }
+
+  get created(): number {
+    this.#created ||= this.#pack?.createdOf?.(this.#place) ?? 0;
+    return this.#created;
+  }
+
+  /** The number of bytes, which is known even if the bytes are not kept. */
+  get size(): number {
+    this.#size ||= this.#pack?.sizeOf(this.#place) ?? 0;
+    return this.#size;
+  }
+
+  get isFiled(): boolean {
+    return this.#pack?.isFiled === true;
   }
 
   get bytes(): Buffer {
@@ -51,20 +68,25 @@ export class StoredEntry implements KeyValue {
 
   /** The place of the bytes, if they are in a pack. */
   get packed(): Packed | undefined {
+    const pack = this.#pack;
+    return pack && { pack, place: this.#place };
+  }
+
+  get #pack(): EntryBytes | undefined {
     const pack = this.#bytes;
-    return pack === undefined || typeof pack === "string" || Buffer.isBuffer(pack) ? undefined : { pack, place: this.#place };
+    return typeof pack === "string" || Buffer.isBuffer(pack) ? undefined : pack;
   }
 
   /** Whether both the bytes and the parsed form are kept, so that the bytes could be dropped. Entries that are seldom read do not count. */
   get isOpen(): boolean {
-    return !this.seldomRead && this.size <= MOST_CLOSED && this.#bytes !== undefined && this.#form !== undefined && this.memo !== undefined;
+    return !this.seldomRead && this.#form !== undefined && this.#size <= MOST_CLOSED && this.#bytes !== undefined && this.memo !== undefined;
   }
 
   /** Keeps only the parsed form, which shares equal parts with other entries. */
-  close(known: Map<string, never>): void {
+  close(neighbour: unknown): void {
     if (!this.isOpen) return;
     this.#bytes = undefined;
-    this.#form?.share?.(this.memo, known);
+    this.#form?.share?.(this.memo, neighbour);
   }
 
   /** Keeps only the bytes. */
@@ -73,10 +95,13 @@ export class StoredEntry implements KeyValue {
     this.memo = undefined;
   }
 
-  /** To be called before the entry is replaced or deleted, because watchers can still read it then. */
+  /** Takes the bytes out of the file. To be called before the entry is replaced or deleted, because watchers can still read it then. */
   fetch(): void {
-    const { packed } = this;
-    if (packed?.pack.isFiled) this.#bytes = packed.pack.at(packed.place);
+    if (!this.isFiled) return;
+    const { bytes, created } = this;
+    this.#created = created;
+    this.#size = bytes.length;
+    this.#bytes = isAscii(bytes) ? bytes.toString("latin1") : Buffer.from(bytes);
   }
 
   #written(): string {

@@ -2,6 +2,7 @@ import { LogStore, type LogStoreOptions } from "./logstore.js";
 import { MemoryLog } from "./memory/log.js";
 import type { RingLimits } from "./ring.js";
 import { type SqliteDriver, driver } from "./sqlite/driver.js";
+import type { LiveOptions } from "./sqlite/live.js";
 import { SqliteLog } from "./sqlite/log.js";
 import { openDatabase, translate } from "./sqlite/open.js";
 import { schema } from "./sqlite/schema.js";
@@ -14,7 +15,7 @@ export * from "./store.js";
 /** The name of the SQLite that this process uses. Throws StorageError: no-sqlite. */
 export const sqliteName = (): SqliteDriver["name"] => driver().name;
 
-interface StoreOptions {
+interface StoreOptions extends LiveOptions {
   /** The path of the file, which is made with its folder if missing, or ":memory:" for a store that lives as long as the process. */
   readonly file: string;
   /**
@@ -24,8 +25,6 @@ interface StoreOptions {
   readonly fsync?: boolean;
   /** The SQLite for a file. Default: the first of `candidates` that works. */
   readonly sqlite?: SqliteDriver;
-  /** The prefix of entries that are hardly ever read. Those from earlier runs are not read at the start, but when a client asks for them. */
-  readonly seldomRead?: string;
   /** How much recent history is kept in memory, for watches that start slightly in the past. Older history is read from the log. */
   readonly recent?: Partial<RingLimits>;
   /** Called with one line if the file was copied, or replaced by another one. */
@@ -43,12 +42,12 @@ const RECENT_IN_MEMORY: RingLimits = { events: 128, bytes: 1024 * 1024 };
  * Opens a store, and locks its file for this process until `close` or the end of the process. Throws StorageError: locked, unknown-version, not-ours,
  * unwritable, corrupt, no-sqlite. A refused file is not changed.
  */
-export function openStore({ file, fsync, sqlite, seldomRead, recent, onNotice, onWatcherError = throwLater }: StoreOptions): OpenedStore {
+export function openStore({ file, fsync, sqlite, recent, onNotice, onWatcherError = throwLater, ...live }: StoreOptions): OpenedStore {
   const options = (name: string, limits: RingLimits): LogStoreOptions => ({ name, ring: { ...limits, ...recent }, onWatcherError });
   if (file === ":memory:") return new LogStore(new MemoryLog(), options("the store in memory", RECENT_IN_MEMORY));
   const database = openDatabase(file, schema, { fsync, sqlite, onNotice });
   try {
-    return new LogStore(new SqliteLog(database, seldomRead), options(file, RECENT));
+    return new LogStore(new SqliteLog(database, live), options(file, RECENT));
   } catch (error) {
     database.close();
     throw translate(file, error);

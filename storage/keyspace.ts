@@ -1,5 +1,5 @@
 import { compareKeys, firstSegments, prefixEnd } from "./keys.js";
-import { RESTING_LIMIT, type Resting, RestingLeaf, restingOf } from "./restingleaf.js";
+import { RESTING_LIMIT, type Resting, RestingLeaf, restingLeaves, restingOf } from "./restingleaf.js";
 import type { KeyValue } from "./store.js";
 
 /** The place of a key. It stays when the entry is replaced, so an update needs one map lookup and moves nothing. */
@@ -25,9 +25,6 @@ const REST_PART = 1 / 4;
 /** How many keys are compared one by one before the end of a prefix is found by binary search. */
 const NEAR = 8;
 
-/** Characters that UTF-16 and UTF-8 sort differently (compareKeys). */
-const BEYOND = /[\ud800-\uffff]/;
-
 const NOTHING: ReadonlyMap<string, KeySlot> = new Map();
 /** Changes of a shared map are kept in a second map, until that has this share of its size. Then both are merged. */
 const NOTED_PART = 1 / 4;
@@ -49,20 +46,22 @@ export class KeyIndex {
   /** How many entries were packed or woken since the last search for entries that can rest. */
   #restless = 0;
 
-  /** `entries`: in any order, one for each key. */
+  /** `entries`: sorted by key, one for each. */
   constructor(entries: readonly KeyValue[] = []) {
-    const slots = entries.map((entry) => this.#slot(entry.key, entry));
-    // in almost all clusters, JavaScript's own order is the same, and several times faster
-    if (slots.every(({ key }) => !BEYOND.test(key))) slots.sort((a, b) => (a.key < b.key ? -1 : 1));
-    else slots.sort((a, b) => compareKeys(a.key, b.key));
-    for (const slot of slots) this.#slots.set(slot.key, slot);
-    // the slots are sorted, so the keys of a resource follow each other
-    for (let i = 0, next = 0; i < slots.length; i = next) {
-      const segments = firstSegments(slots[i].key);
-      for (next = i + 1; segments !== undefined && next < slots.length && slots[next].key.startsWith(segments); ) next++;
-      this.#populate(slots[i].key, next - i);
+    for (let i = 0, next = 0; i < entries.length; i = next) {
+      // the keys of a resource follow each other
+      const segments = firstSegments(entries[i].key);
+      for (next = i + 1; segments !== undefined && next < entries.length && entries[next].key.startsWith(segments); ) next++;
+      this.#populate(entries[i].key, next - i);
     }
-    for (let i = 0; i < slots.length; i += LEAF_FILL) this.#leaves.push(slots.slice(i, i + LEAF_FILL));
+    for (let i = 0; i < entries.length; i += LEAF_FILL) this.#addLeaves(entries.slice(i, i + LEAF_FILL));
+  }
+
+  /** Adds entries after the last key. If all of them can rest, they get no slots. */
+  #addLeaves(entries: readonly KeyValue[]): void {
+    const resting = entries.map(restingOf);
+    if (resting.every((one) => one !== undefined)) this.#leaves.push(...restingLeaves(resting));
+    else this.#leaves.push(entries.map((entry) => this.#noted(entry)));
   }
 
   /** An independent copy. */
@@ -98,8 +97,7 @@ export class KeyIndex {
     const at = Math.min(this.#leafOf(key), Math.max(0, this.#leaves.length - 1));
     const leaf = this.#wake(at);
     const slot = this.#find(key);
-    const added = this.#slot(key, entry);
-    this.#note(added);
+    const added = this.#noted(entry);
     const offset = offsetOf(leaf, key);
     if (slot?.entry !== undefined) {
       this.#leaves[at] = leaf.with(offset, added);
@@ -123,9 +121,11 @@ export class KeyIndex {
     else this.#leaves[at] = leaf instanceof RestingLeaf ? leaf.without(key) : leaf.toSpliced(offsetOf(leaf, key), 1);
   }
 
-  /** Entries that have slots, in no particular order. */
+  /** Entries that have slots, sorted by key. */
   awake(): KeyValue[] {
-    return this.#leaves.flatMap((leaf) => (leaf instanceof RestingLeaf ? [] : leaf.map(({ entry }) => entry as KeyValue)));
+    const entries: KeyValue[] = [];
+    for (const leaf of this.#leaves) if (!(leaf instanceof RestingLeaf)) for (const { entry } of leaf) entries.push(entry as KeyValue);
+    return entries;
   }
 
   /** Counts packed entries, and from time to time lets them rest. */
@@ -141,7 +141,7 @@ export class KeyIndex {
     const leaves: Leaf[] = [];
     let resting: Resting[] = [];
     const putAway = (): void => {
-      for (let i = 0; i < resting.length; i += RESTING_LIMIT) leaves.push(new RestingLeaf(resting.slice(i, i + RESTING_LIMIT)));
+      for (const leaf of restingLeaves(resting)) leaves.push(leaf);
       for (const { entry } of resting) this.#slots.delete(entry.key);
       resting = [];
     };
@@ -208,14 +208,19 @@ export class KeyIndex {
     const leaf = this.#leaves[at] ?? [];
     if (!(leaf instanceof RestingLeaf)) return leaf;
     this.#restless += leaf.length;
-    const slots = leaf.slice().map((entry) => this.#slot(entry.key, entry));
-    for (const slot of slots) this.#note(slot);
+    const slots = leaf.slice().map((entry) => this.#noted(entry));
     this.#leaves[at] = slots;
     return slots;
   }
 
   #slot(key: string, entry: KeyValue | undefined): KeySlot {
     return { key, entry, owner: this.#owner };
+  }
+
+  #noted(entry: KeyValue): KeySlot {
+    const slot = this.#slot(entry.key, entry);
+    this.#note(slot);
+    return slot;
   }
 
   #find(key: string): KeySlot | undefined {

@@ -1,4 +1,4 @@
-import { decideBatch, type PendingWrite } from "./batch.js";
+import { decideBatch } from "./batch.js";
 import { StoredEntry } from "./entry.js";
 import { StorageError } from "./errors.js";
 import { KeyIndex } from "./keyspace.js";
@@ -21,6 +21,7 @@ import {
   type WatchOptions,
 } from "./store.js";
 import { Watchers } from "./watch.js";
+import { WriteQueue } from "./writequeue.js";
 
 export interface LogStoreOptions {
   /** The name of the store in messages. */
@@ -30,8 +31,6 @@ export interface LogStoreOptions {
   onWatcherError(error: unknown): void;
 }
 
-/** The most writes in one commit, so that it does not block the event loop for long. */
-const BATCH_LIMIT = 512;
 /** The most events that are read at once when a watch starts in the past. */
 const CATCH_UP_LIMIT = 512;
 // Saved when the module is loaded, so that a test with fake timers does not stop the store.
@@ -47,7 +46,7 @@ export class LogStore implements OpenedStore {
   readonly #packer = new Packer((count) => this.#keys.packed(count));
   readonly #open = new OpenEntries();
   #revision: number;
-  #queue: PendingWrite[] = [];
+  readonly #queue = new WriteQueue();
   /** Entries whose parsed form is no longer useful after the next commit: replaced ones, tombstones, and those without a watcher. */
   #spent: KeyValue[] = [];
   /** Forks may have entries up to this revision, and still use their parsed forms. */
@@ -67,7 +66,6 @@ export class LogStore implements OpenedStore {
     this.#options = options;
     this.#revision = revision;
     this.#keys = keys ?? new KeyIndex(entries);
-    this.#keys.packed(entries.filter((entry) => entry instanceof StoredEntry && entry.packed).length);
     this.#ring = new Ring(options.ring, revision);
     this.#watchers = new Watchers(options.onWatcherError);
   }
@@ -97,10 +95,10 @@ export class LogStore implements OpenedStore {
     return { ...this.#log.listAt(prefix, at, from, limit, this.#keys), revision: at };
   }
 
-  write(key: string, decide: Decide): Promise<WriteOutcome> {
+  write(key: string, decide: Decide, canWait = false): Promise<WriteOutcome> {
     if (this.#closing !== undefined) return Promise.reject(this.#closedError());
     return new Promise((resolve, reject) => {
-      this.#queue.push({ key, decide, resolve, reject });
+      this.#queue.add({ key, decide, resolve, reject }, canWait);
       this.#schedule();
     });
   }
@@ -175,8 +173,7 @@ export class LogStore implements OpenedStore {
 
   /** Decides the writes, commits them, publishes the events and answers the callers, all in one synchronous turn. */
   #commit(): void {
-    const writes = this.#queue.length <= BATCH_LIMIT ? this.#queue : this.#queue.slice(0, BATCH_LIMIT);
-    this.#queue = writes === this.#queue ? [] : this.#queue.slice(BATCH_LIMIT);
+    const writes = this.#queue.take();
     const { name } = this.#options;
     const reserve = this.#log.reserve;
     if (this.#full && !this.#tried && reserve?.refill()) this.#full = false;
@@ -191,7 +188,7 @@ export class LogStore implements OpenedStore {
           this.#full = true;
           // decided again with the reserve released: now there is room for writes that make no new objects
           if (reserve?.spend()) {
-            this.#queue = [...writes, ...this.#queue];
+            this.#queue.putBack(writes);
             this.#tried = true;
             return;
           }

@@ -7,7 +7,7 @@ import type { KeyValue } from "./store.js";
 const STEP_BYTES = 4 * 1024 * 1024;
 
 /** Entries that are closed in one turn of the event loop, which takes about a millisecond. */
-const TURN = 16;
+const TURN = 64;
 /**
  * Waits for a pause in the client's requests before closing entries: this long without a write, with the process idle for most of the time. If the open entries
  * grow by this many steps, it does not wait.
@@ -20,11 +20,10 @@ const nextTurn = setImmediate;
 const later = setTimeout;
 
 /** Closes entries in the order of their keys, because neighbours have the most in common. */
-async function closeAll(entries: readonly StoredEntry[]): Promise<void> {
-  const known = new Map<string, never>();
-  for (const [i, entry] of entries.entries()) {
+async function closeAll(entries: readonly (readonly [entry: StoredEntry, neighbour: KeyValue | undefined])[]): Promise<void> {
+  for (const [i, [entry, neighbour]] of entries.entries()) {
     if (i % TURN === 0) await new Promise<void>((resolve) => nextTurn(resolve));
-    entry.close(known);
+    entry.close(neighbour?.memo);
   }
 }
 
@@ -70,12 +69,15 @@ export class OpenEntries {
 
   #look(live: readonly KeyValue[]): void {
     this.#bytes = 0;
-    const resting: StoredEntry[] = [];
+    const resting: [StoredEntry, KeyValue | undefined][] = [];
+    let neighbour: KeyValue | undefined;
     for (const entry of live) {
       const size = openBytes(entry);
-      if (size === 0) continue;
-      if (entry.revision <= this.#looked) resting.push(entry as StoredEntry);
-      else this.#bytes += size;
+      if (entry.revision > this.#looked) this.#bytes += size;
+      else {
+        if (size > 0) resting.push([entry as StoredEntry, neighbour]);
+        neighbour = entry;
+      }
     }
     void closeAll(resting);
     this.#looked = this.#newest;

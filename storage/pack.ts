@@ -8,6 +8,8 @@ export interface EntryBytes {
   sizeOf(place: number): number;
   /** The bytes are in the file of the store, which removes them some time after a change of their entry. */
   readonly isFiled?: boolean;
+  /** The revision that created an entry, for entries that do not know it themselves. */
+  createdOf?(place: number): number;
 }
 
 /** The bytes of several entries, compressed together, so that common parts are stored once. */

@@ -20,7 +20,7 @@ export interface Resting {
 
 /** Undefined if the entry cannot rest: its bytes are not in a pack yet, or its numbers are too large. */
 export function restingOf(entry: KeyValue | undefined): Resting | undefined {
-  if (!(entry instanceof StoredEntry) || entry.revision >= WHOLE || entry.key.length >= HALF) return undefined;
+  if (!(entry instanceof StoredEntry && entry.seldomRead) || entry.revision >= WHOLE || entry.key.length >= HALF) return undefined;
   const { packed } = entry;
   return packed && { entry, packed };
 }
@@ -44,12 +44,16 @@ export class RestingLeaf {
     const packs = new Map<EntryBytes, number>();
     let text = "";
     let before = "";
-    for (const [i, { entry, packed }] of resting.entries()) {
-      const { key, revision, created } = entry;
+    for (let i = 0; i < resting.length; i++) {
+      const { entry, packed } = resting[i];
+      const { key, revision } = entry;
       const shared = sharedLength(before, key);
       const pack = packs.get(packed.pack) ?? packs.size;
       packs.set(packed.pack, pack);
-      this.#numbers.set([revision, created, pack * HALF + packed.place, shared * HALF + key.length - shared], i * NUMBERS);
+      this.#numbers[i * NUMBERS] = revision;
+      this.#numbers[i * NUMBERS + 1] = packed.pack.createdOf ? 0 : entry.created;
+      this.#numbers[i * NUMBERS + 2] = pack * HALF + packed.place;
+      this.#numbers[i * NUMBERS + 3] = shared * HALF + key.length - shared;
       text += key.slice(shared);
       before = key;
     }
@@ -86,12 +90,15 @@ export class RestingLeaf {
     const entries: StoredEntry[] = [];
     let key = "";
     for (let i = 0, at = 0; i < end; i++) {
-      const [revision, created, place, name] = this.#numbers.subarray(i * NUMBERS, (i + 1) * NUMBERS);
+      const name = this.#numbers[i * NUMBERS + 3];
       const next = at + (name % HALF);
       key = key.slice(0, Math.floor(name / HALF)) + this.#text.slice(at, next);
       at = next;
       if (i < start) continue;
-      entries.push(new StoredEntry(key, revision, created, { pack: this.#packs[Math.floor(place / HALF)], place: place % HALF }));
+      const place = this.#numbers[i * NUMBERS + 2];
+      entries.push(
+        new StoredEntry(key, this.#numbers[i * NUMBERS], this.#numbers[i * NUMBERS + 1], { pack: this.#packs[Math.floor(place / HALF)], place: place % HALF }),
+      );
     }
     return entries;
   }
@@ -117,6 +124,13 @@ export class RestingLeaf {
     }
     return { offset: this.length, isThere: false };
   }
+}
+
+/** As many leaves as these entries need. */
+export function restingLeaves(resting: readonly Resting[]): RestingLeaf[] {
+  const leaves: RestingLeaf[] = [];
+  for (let i = 0; i < resting.length; i += RESTING_LIMIT) leaves.push(new RestingLeaf(resting.slice(i, i + RESTING_LIMIT)));
+  return leaves;
 }
 
 function sharedLength(a: string, b: string): number {

@@ -4,7 +4,7 @@ import type { KeyValue, StoreEvent } from "./store.js";
 /** What the log contains when it is opened. */
 export interface LogState {
   readonly revision: number;
-  /** The live entries in any order. */
+  /** The live entries, sorted by key. */
   readonly entries: KeyValue[];
 }
 

@@ -6,8 +6,8 @@
  * - A write is decided on the latest state: the committed one with the earlier writes of the same turn. It is committed only if nothing that its decision read
  * has changed since; otherwise it is decided again. This store decides and commits in one turn, so one decision is enough. So there is no read-modify-write
  * race, and callers need not retry.
- * - Writes that arrive in one turn of the event loop share one commit. A write's promise settles only after its commit; watchers are told in that same turn,
- * before the promise settles, in revision order.
+ * - Writes that arrive in one turn of the event loop share one commit, up to a limit. A write's promise settles only after its commit; watchers are told in that
+ * same turn, before the promise settles, in revision order.
  * - Readers (get, list) see only committed state.
  */
 
@@ -25,6 +25,8 @@ export interface KeyValue {
   readonly bytes: Buffer;
   /** The same as text, if the store has it, for callers that parse it. */
   readonly content?: Buffer | string;
+  /** The bytes are read from the file each time. Only large stores have many such entries. */
+  readonly isFiled?: boolean;
   /** The parsed object; undefined until the first caller that parses it stores it here. The store does not use it. It is shared, and must not be changed. */
   memo: unknown;
 }
@@ -33,8 +35,8 @@ export interface KeyValue {
 export interface MemoFormat {
   /** Makes the same text again. */
   text(memo: unknown): string;
-  /** Called when the entry rests: `memo` may replace its parts by equal ones in `known`, and adds its own there. Its content stays the same. */
-  share?(memo: unknown, known: Map<string, never>): void;
+  /** Called when the entry rests: `memo` may replace its parts by equal ones of the entry before it. Its content stays the same. */
+  share?(memo: unknown, neighbour: unknown): void;
 }
 
 /** The new content of a write. The encoder is called once, with the revision of the write. */
@@ -169,7 +171,8 @@ export interface Store {
   list(prefix: string, options?: StoreListOptions): ListResult;
   /** The number of live keys under the prefix. */
   count(prefix: string): number;
-  write(key: string, decide: Decide): Promise<WriteOutcome>;
+  /** `canWait`: where many such writes wait, later ones without this mark pass them. */
+  write(key: string, decide: Decide, canWait?: boolean): Promise<WriteOutcome>;
   watch(options: WatchOptions): Watcher;
   /** Drops the history before `revision`: earlier reads and watches fail afterwards. */
   compact(revision: number): Promise<void>;

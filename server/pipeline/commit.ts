@@ -69,7 +69,7 @@ export async function commit(
 ): Promise<Committed> {
   let verdict: CommitDecision | undefined;
   const keyNow = typeof place === "string" ? () => place : place;
-  const outcome = await write(services, keyNow, (entry, deciding) => {
+  const decideEntry = (entry: KeyValue | undefined, deciding: Deciding): WriteDecision => {
     const current = entry && objectOf(entry, kind);
     verdict = decide(current, deciding);
     if (ctx.dryRun) {
@@ -78,7 +78,9 @@ export async function commit(
     }
     if (verdict.action !== "none") hookOf(services, kind)?.alongside?.(current, verdict.action === "put" ? verdict.object : undefined, deciding);
     return decisionOf(deciding, kind, keyNow(), verdict, { entry, current });
-  });
+  };
+  // clients go first: the cluster's own components can have thousands of writes at once
+  const outcome = await write(services, keyNow, decideEntry, ctx.trusted === true && ctx.starting !== true);
   const { action, object } = verdict as CommitDecision;
   const answer = verdict?.action === "delete" ? verdict.answer : undefined;
   const entry = ctx.dryRun && action !== "none" ? undefined : outcome.entry;

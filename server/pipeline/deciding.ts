@@ -31,14 +31,15 @@ export async function whenAnswered<T>(run: () => T | Promise<T>, outside?: Servi
   }
 }
 
-/** Decides a write, as often as it takes, and stores it. */
+/** Decides a write, as often as it takes, and stores it. `canWait`: see Store. */
 export function write(
   services: Services,
   key: () => string,
   decide: (current: KeyValue | undefined, services: Deciding) => WriteDecision,
+  canWait = false,
 ): Promise<WriteOutcome> {
   const attempts = new Attempts(services);
-  return whenAnswered(() => services.store.write(key(), (current, draft) => decide(current, attempts.on(draft))), services.outside);
+  return whenAnswered(() => services.store.write(key(), (current, draft) => decide(current, attempts.on(draft)), canWait), services.outside);
 }
 
 /** Decides something that is not stored. */

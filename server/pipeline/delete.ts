@@ -109,7 +109,7 @@ function decide(services: Deciding, ctx: RequestContext, deletion: Deletion, cur
   const kind = storedKind(target.kind);
   if (!current) throw notFound(resourceName(target.kind), target.name);
   const mark = (object: KubeObject): CommitDecision => {
-    const next = canonicalOf(kind, object);
+    const next = canonicalOf(kind, object, current);
     return sameContent(next, current) ? { action: "none", object: current } : { action: "put", object: next };
   };
   const special = hookOf(services, kind)?.beginDelete?.(current, options, ctx, services);

@@ -1,5 +1,6 @@
 import { type Kind, storagePrefix } from "../../kinds/kind.js";
 import type { KeyValue } from "../../storage/store.js";
+import { forEachInShares } from "../laterturn.js";
 import { readWrittenObject, encodeAt, objectOf } from "./objects.js";
 import type { Services } from "./types.js";
 import { type InLine, WaitingLine } from "./waitingline.js";
@@ -15,6 +16,8 @@ interface ExpiryOptions {
   readonly clock: ExpiryClock;
   /** How long an Event lives after its last write, in milliseconds; default: one hour, as in --event-ttl. */
   readonly ttlMs?: number;
+  /** With more Events than this, a start does not wait until they are in their order. Default: 20,000. */
+  readonly sortedAtOnce?: number;
   /** Gets the errors of failed deletions. */
   onError?(error: unknown): void;
 }
@@ -23,21 +26,27 @@ const HOUR = 3_600_000;
 
 /** The number of removed entries in the queue after which it is cleaned up. */
 const GONE = 1000;
+/** The number of Events that are removed at a time. After a pause of an hour, all are due. */
+const AT_ONCE = 512;
+/** The number of Events that are read or sorted in one step. */
+const STEP = 1024;
 
 /**
  * Removes Events one hour after their last write, as etcd does with the API server's lease. For Events that exist at the start, the newest time in the object
  * counts. All live equally long, so they expire in the order of their writes, and one timer for the next one is enough.
  * Source: pkg/registry/core/event/storage (TTLFunc), etcd3 lease manager.
  */
-export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, onError }: ExpiryOptions): { stop(): void } {
+export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, sortedAtOnce = 20_000, onError }: ExpiryOptions): { stop(): void } {
   const kind = services.kinds.find("", "v1", "events");
   if (!kind) return { stop() {} };
   const prefix = storagePrefix(kind);
   const began = clock.now();
-  const now = services.store.list(prefix);
+  /** The Events from before the start; undefined until they are in their order. */
+  let earlier: WaitingLine | undefined;
   // in the order of writes; an Event that was written again is added again
   const line = new WaitingLine();
   let timer: unknown;
+  let isDropping = false;
   let stopped = false;
 
   /** Events from before the start are read only when it is their turn, because there may be thousands. */
@@ -47,27 +56,47 @@ export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, onEr
     return Math.min(entry ? writtenAt(entry, kind) : began, began) + ttlMs;
   };
   const isLive = (key: string, revision: number): boolean => services.store.get(key)?.revision === revision;
+  const front = (): WaitingLine | undefined => (earlier?.length === 0 ? line : earlier);
   const arm = (): void => {
-    if (timer !== undefined || stopped) return;
-    const { first } = line;
+    if (timer !== undefined || isDropping || stopped) return;
+    const first = front()?.first;
     if (first) timer = clock.setTimeout(expire, Math.max(0, dueOf(first) - clock.now()), "periodic");
+  };
+  const failed = (error: unknown): void => {
+    if (!stopped) onError?.(error);
   };
   const expire = (): void => {
     timer = undefined;
-    for (let event = line.first; event && dueOf(event) <= clock.now(); event = line.first) {
-      line.shift();
-      if (!isLive(event.key, event.revision)) continue;
-      drop(services, kind, event.key, event.revision).catch((error: unknown) => {
-        if (!stopped) onError?.(error);
-      });
+    if (stopped) return;
+    const drops: Promise<void>[] = [];
+    for (let event = front()?.first; event && drops.length < AT_ONCE; event = front()?.first) {
+      if (dueOf(event) > clock.now()) break;
+      front()?.shift();
+      if (isLive(event.key, event.revision)) drops.push(drop(services, kind, event.key, event.revision).catch(failed));
     }
-    arm();
+    isDropping = drops.length === AT_ONCE;
+    if (isDropping) Promise.all(drops).then(expire).catch(failed);
+    else arm();
   };
 
-  for (const { key, revision } of now.entries.toSorted((a, b) => a.revision - b.revision)) line.add({ key, revision, due: Number.NaN });
+  const after = services.store.revision;
+  const filled = new WaitingLine();
+  const steps = lineUp(services.store, prefix, after, filled);
+  const begin = (): void => {
+    earlier = filled;
+    arm();
+  };
+  if (services.store.count(prefix) > sortedAtOnce)
+    forEachInShares(steps, () => {})
+      .then(begin)
+      .catch(failed);
+  else {
+    Array.from(steps);
+    begin();
+  }
   const watcher = services.store.watch({
     prefix,
-    after: now.revision,
+    after,
     onEvents(events) {
       const due = clock.now() + ttlMs;
       for (const { type, key, revision } of events) if (type === "put") line.add({ key, revision, due });
@@ -75,14 +104,33 @@ export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, onEr
       arm();
     },
   });
-  arm();
   return {
     stop() {
       stopped = true;
+      steps.return();
       watcher.stop();
       clock.clearTimeout(timer);
     },
   };
+}
+
+/** Adds the entries up to a revision to a line, the oldest first. It pauses after each step. */
+function* lineUp(store: Services["store"], prefix: string, upTo: number, line: WaitingLine): Generator<void, void> {
+  const byAge = new Map<number, InLine[]>();
+  for (let from: string | undefined = prefix; from !== undefined; yield) {
+    const entries: readonly KeyValue[] = store.list(prefix, { from, limit: STEP }).entries;
+    for (const { key, revision } of entries) {
+      if (revision > upTo) continue;
+      const age = Math.floor(revision / STEP);
+      if (!byAge.has(age)) byAge.set(age, []);
+      byAge.get(age)?.push({ key, revision, due: Number.NaN });
+    }
+    from = entries.length === STEP ? `${entries[STEP - 1].key}\0` : undefined;
+  }
+  for (const [, events] of [...byAge].sort(([a], [b]) => a - b)) {
+    for (const event of events.sort((a, b) => a.revision - b.revision)) line.add(event);
+    yield;
+  }
 }
 
 /** Deletes the Event, unless it was written again. */

@@ -9,6 +9,7 @@ import { inMapOrder } from "../codec/custom.js";
 import { decodeExact, decodeLoosely } from "../codec/decode.js";
 import { encodeStored, isInexact, storedText } from "../codec/encode.js";
 import { DecodeError } from "../codec/errors.js";
+import { SimilarTexts } from "../codec/similar.js";
 import { bareError, type GroupResource } from "../errors.js";
 import { PendingDecision } from "./deciding.js";
 import { convertedFor, convertOutside, forAll } from "./outside.js";
@@ -24,11 +25,20 @@ export function objectOf(entry: KeyValue, kind: Kind): KubeObject {
 
 function parseEntry(entry: KeyValue, kind: Kind): KubeObject {
   const content = entry.content ?? entry.bytes;
-  const text = typeof content === "string" ? content : content.toString("utf8");
-  const stored = isInexact(content) ? decodeExact(text, kind.schema) : (JSON.parse(text) as object);
+  const stored = isInexact(content) ? decodeExact(content.toString(), kind.schema) : (parsedText(entry, content, kind) as object);
   const object = { kind: kind.kind, apiVersion: apiVersionOf(kind), ...stored } as KubeObject;
   // custom objects are stored with sorted keys, but returned with metadata in the struct's order
   return kind.schema.builtIn ? object : (canonical(kind.schema, object) as KubeObject);
+}
+
+/** Informers read the entries of a large store in the order of their keys, where neighbours have much in common. */
+const similar = new WeakMap<Kind, SimilarTexts>();
+
+function parsedText({ isFiled }: KeyValue, content: Buffer | string, kind: Kind): unknown {
+  if (!isFiled || typeof content === "string" || !kind.schema.builtIn) return JSON.parse(content.toString());
+  const texts = similar.get(kind) ?? new SimilarTexts();
+  similar.set(kind, texts);
+  return texts.parse(content);
 }
 
 /** A stored entry in another served version: converted once, encoded when its bytes are needed. */

@@ -1,36 +1,43 @@
-/** The known parts of parsed objects, by their content. */
-export type SharedParts = Map<string, { readonly part: unknown; readonly id: string }>;
+type SharedMembers = Record<string, unknown>;
 
 /**
- * Replaces parts of an object with equal parts of other objects, to save memory: a thousand pods of one template are mostly equal. This is safe because parsed
- * objects are never modified. Parts that are not plain JSON stay.
+ * Replaces parts of an object with the equal parts at the same places of its neighbour, to save memory: a thousand pods of one template are mostly equal. This
+ * is safe because parsed objects are never modified. Parts that are not plain JSON stay. Returns whether both are equal as a whole.
  */
-export function shareParts(object: unknown, known: SharedParts): void {
-  partOf(object, known);
+export function shareParts(value: unknown, neighbour: unknown): boolean {
+  if (value === neighbour) return true;
+  if (typeof value !== "object" || typeof neighbour !== "object" || value === null || neighbour === null) return false;
+  const type = Object.getPrototypeOf(value);
+  if (type !== Object.getPrototypeOf(neighbour)) return false;
+  if (type === Array.prototype) return shareItems(value as unknown[], neighbour as unknown[]);
+  return type === Object.prototype && shareMembers(value as SharedMembers, neighbour as SharedMembers);
 }
 
-/** The shared value to use instead of this one, and its unique key. */
-function partOf(value: unknown, known: SharedParts): { readonly part: unknown; readonly id: string } {
-  if (typeof value === "string") return { part: value, id: `${value.length}"${value}` };
-  if (typeof value !== "object" || value === null) return { part: value, id: `${typeof value} ${value}` };
-  const isArray = Array.isArray(value);
-  if (!isArray && Object.getPrototypeOf(value) !== Object.prototype) return addTo(known, `?${known.size}`, value);
-  const record = value as Record<string, unknown>;
-  const isOpen = !Object.isFrozen(value);
-  let says = isArray ? "[" : "{";
-  for (const key in record) {
-    const item = record[key];
-    const { part, id } = partOf(item, known);
-    if (part !== item && isOpen) record[key] = part;
-    says += isArray ? `${id},` : `${key.length}:${key} ${id},`;
+function shareItems(list: unknown[], neighbour: readonly unknown[]): boolean {
+  const isOpen = !Object.isFrozen(list);
+  let isEqual = list.length === neighbour.length;
+  for (let i = 0; i < list.length && i < neighbour.length; i++) {
+    if (!shareParts(list[i], neighbour[i])) isEqual = false;
+    else if (isOpen) list[i] = neighbour[i];
   }
-  const before = known.get(says);
-  if (before) return before;
-  return addTo(known, says, value);
+  return isEqual;
 }
 
-function addTo(known: SharedParts, says: string, part: unknown): { readonly part: unknown; readonly id: string } {
-  const own = { part, id: `#${known.size}` };
-  known.set(says, own);
-  return own;
+/** The order of the keys counts, because it is that of the bytes. */
+function shareMembers(object: SharedMembers, neighbour: SharedMembers): boolean {
+  const isOpen = !Object.isFrozen(object);
+  const keys = Object.keys(object);
+  const others = Object.keys(neighbour);
+  let isEqual = keys.length === others.length;
+  for (let i = 0; i < keys.length; i++) {
+    const key = keys[i];
+    if (key !== others[i]) {
+      isEqual = false;
+      if (!Object.hasOwn(neighbour, key)) continue;
+    }
+    // equal texts are replaced, too, because they are mostly copies
+    if (!shareParts(object[key], neighbour[key])) isEqual = false;
+    else if (isOpen) object[key] = neighbour[key];
+  }
+  return isEqual;
 }

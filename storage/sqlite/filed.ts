@@ -1,28 +1,92 @@
+/** Entries of an earlier process whose values are still in the file: a large store would need many seconds, and much memory, to read them all at its start. */
+import { StorageError } from "../errors.js";
 import type { EntryBytes } from "../pack.js";
 import { CompactedError } from "../store.js";
+import type { Database, SqliteStatement } from "./driver.js";
 
-/** Reads the value of a row; undefined if a compaction has removed it. */
-export type ReadRow = (revision: number) => Buffer | undefined;
+/** What the index of keys does not know of a row. */
+export interface FiledRow {
+  readonly created: number;
+  readonly bytes: Buffer;
+}
 
-/** Entries of an earlier process that are hardly ever read, such as Events: there can be many more than other entries, and a start need not read them. */
+type JoinedRows = [revisions: string, created: string, sizes: string, values: Buffer | null];
+
+/** The most rows that are read at once. The largest objects have 1.5 MiB. */
+const MOST_AHEAD = 32;
+
+/**
+ * Reads rows by their revisions. A call takes SQLite's drivers five times as long as a row, so a reader that goes from one key to the next gets more and more
+ * rows with each call.
+ */
+export class RowReader {
+  readonly #single: SqliteStatement;
+  readonly #joined: SqliteStatement;
+  /** The rows of the last call, and the revision of the key after them. */
+  #last = new Map<number, FiledRow>();
+  #next: number | undefined;
+  #isClosed = false;
+
+  constructor(db: Database) {
+    this.#single = db.prepare("SELECT created, value FROM log WHERE revision = ?").raw();
+    // The values are returned as bytes, because libsql ends the process if a text is invalid.
+    this.#joined = db
+      .prepare(
+        `SELECT json_group_array(revision), json_group_array(created), json_group_array(length(log.value)), CAST(group_concat(log.value, '') AS BLOB)
+         FROM json_each(?) AS wanted CROSS JOIN log ON revision = wanted.value`,
+      )
+      .raw();
+  }
+
+  /** One of `revisions`, which are in the order of their keys. Undefined if a compaction has removed the row. */
+  read(revisions: readonly number[], place: number): FiledRow | undefined {
+    const revision = revisions[place];
+    const known = this.#last.get(revision);
+    if (known) return known;
+    if (this.#isClosed) throw new StorageError("closed", "the store is closed");
+    const count = revision === this.#next ? Math.min(MOST_AHEAD, 4 * Math.max(1, this.#last.size)) : 1;
+    this.#last = (count > 1 && this.#together(revisions.slice(place, place + count))) || this.#alone(revision);
+    this.#next = revisions[place + count];
+    return this.#last.get(revision);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  #alone(revision: number): Map<number, FiledRow> {
+    const row = this.#single.get(revision) as [created: number, bytes: Buffer] | undefined;
+    return new Map(row && [[revision, { created: row[0], bytes: row[1] }]]);
+  }
+
+  /** Undefined if a value is no text, and was cut off at a zero byte: clients of etcd's API can store any bytes. */
+  #together(wanted: readonly number[]): Map<number, FiledRow> | undefined {
+    const columns = this.#joined.get(JSON.stringify(wanted)) as JoinedRows;
+    const [revisions, created, sizes] = [0, 1, 2].map((i) => JSON.parse(columns[i] as string) as number[]);
+    const values = columns[3] ?? Buffer.alloc(0);
+    const rows = new Map<number, FiledRow>();
+    let end = 0;
+    for (const [i, revision] of revisions.entries()) {
+      rows.set(revision, { created: created[i], bytes: values.subarray(end, end + sizes[i]) });
+      end += sizes[i];
+    }
+    return end === values.length ? rows : undefined;
+  }
+}
+
+/** Some thousand entries with neighbouring keys. */
 export class FiledEntries implements EntryBytes {
-  readonly #read: ReadRow;
+  readonly #reader: Pick<RowReader, "read">;
   readonly #revisions: number[] = [];
-  readonly #sizes: number[] = [];
-  #loaded: (Buffer | undefined)[] | undefined;
+  #loaded: (FiledRow | undefined)[] | undefined;
 
-  constructor(read: ReadRow) {
-    this.#read = read;
+  constructor(reader: Pick<RowReader, "read">) {
+    this.#reader = reader;
   }
 
   /** Returns the place of the entry. */
-  add(revision: number, size: number): number {
-    this.#sizes.push(size);
+  add(revision: number): number {
     return this.#revisions.push(revision) - 1;
-  }
-
-  get length(): number {
-    return this.#revisions.length;
   }
 
   get isFiled(): boolean {
@@ -30,19 +94,26 @@ export class FiledEntries implements EntryBytes {
   }
 
   at(place: number): Buffer {
-    const revision = this.#revisions[place];
-    const bytes = this.#loaded ? this.#loaded[place] : this.#read(revision);
-    // only a reader that took longer than the history lasts can still ask for it
-    if (!bytes) throw new CompactedError(revision, revision + 1);
-    return bytes;
+    return this.#row(place).bytes;
   }
 
   sizeOf(place: number): number {
-    return this.#sizes[place];
+    return this.at(place).length;
+  }
+
+  createdOf(place: number): number {
+    return this.#row(place).created;
   }
 
   /** Keeps all bytes in memory from now on, for a fork, which does not have the file. */
   load(): void {
-    this.#loaded ??= this.#revisions.map((revision) => this.#read(revision));
+    this.#loaded ??= this.#revisions.map((_, place) => this.#reader.read(this.#revisions, place));
+  }
+
+  #row(place: number): FiledRow {
+    const row = this.#loaded ? this.#loaded[place] : this.#reader.read(this.#revisions, place);
+    // only a reader that took longer than the history lasts can still ask for it
+    if (!row) throw new CompactedError(this.#revisions[place], this.#revisions[place] + 1);
+    return row;
   }
 }

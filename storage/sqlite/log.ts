@@ -5,8 +5,8 @@ import type { Live, RevisionLog, LogState } from "../revisionlog.js";
 import { MemoryLog } from "../memory/log.js";
 import { type KeyValue, FIRST_REVISION, type StoreEvent } from "../store.js";
 import type { Database, SqliteStatement } from "./driver.js";
-import type { FiledEntries } from "./filed.js";
-import { readLive } from "./live.js";
+import { type FiledEntries, type FiledRow, RowReader } from "./filed.js";
+import { type LiveOptions, readLive } from "./live.js";
 import { type OpenDatabase, translate } from "./open.js";
 import type { FileReserve } from "./reserve.js";
 import { shrink } from "./space.js";
@@ -16,6 +16,8 @@ type EventRow = [revision: number, key: string, created: number, previous: numbe
 
 /** The revisions that one sweep checks, which takes a millisecond or two. */
 const SWEEP_REVISIONS = 256;
+/** The most rows in one statement. A call takes SQLite's drivers as long as several rows. */
+const INSERTED_TOGETHER = 16;
 /** Greater than every key, because SQLite sorts blobs after text. */
 const BEYOND_ALL_KEYS = Buffer.alloc(0);
 
@@ -25,9 +27,11 @@ export class SqliteLog implements RevisionLog {
   readonly #close: () => void;
   readonly #begin: SqliteStatement;
   readonly #commit: SqliteStatement;
-  readonly #insert: SqliteStatement;
-  readonly #row: SqliteStatement;
+  /** By the number of their rows. */
+  readonly #inserts: SqliteStatement[] = [];
+  readonly #reader: RowReader;
   readonly #stateAt: SqliteStatement;
+  readonly #countAt: SqliteStatement;
   readonly #history: SqliteStatement;
   readonly #sweepReplaced: SqliteStatement;
   readonly #sweepDeleted: SqliteStatement;
@@ -35,28 +39,25 @@ export class SqliteLog implements RevisionLog {
   readonly #setMeta: SqliteStatement;
   #compacted: number;
   #filed: readonly FiledEntries[] = [];
-  readonly #seldomRead: string;
+  /** The number of keys after the last page that was listed: the next page need not count them again. */
+  #rest: { readonly page: string; readonly keys: number } | undefined;
+  readonly #live: LiveOptions;
   readonly #wal: Wal | undefined;
   readonly reserve: FileReserve | undefined;
 
-  /** `seldomRead`: the prefix of entries that are hardly ever read. Those that are there already stay in the file. */
-  constructor({ db, wal, reserve, close }: OpenDatabase, seldomRead = "") {
-    this.#seldomRead = seldomRead;
+  constructor({ db, wal, reserve, close }: OpenDatabase, live: LiveOptions = {}) {
+    this.#live = live;
     this.#db = db;
     this.#wal = wal;
     this.reserve = reserve;
     this.#close = close;
     this.#begin = db.prepare("BEGIN");
     this.#commit = db.prepare("COMMIT");
-    this.#insert = db.prepare("INSERT INTO log (revision, key, created, previous, deleted, value) VALUES (?, ?, ?, ?, ?, CAST(? AS BLOB))");
-    this.#row = db.prepare("SELECT created, value FROM log WHERE revision = ?").raw();
+    this.#reader = new RowReader(db);
     // With a single max(), SQLite takes the other columns from the row with the maximum.
-    this.#stateAt = db
-      .prepare(
-        `SELECT revision, key FROM (SELECT key, max(revision) AS revision, deleted FROM log WHERE key >= ? AND key < ? AND revision <= ? GROUP BY key)
-         WHERE deleted = 0 ORDER BY key`,
-      )
-      .raw();
+    const stateAt = "SELECT max(revision), key, deleted FROM log WHERE key >= ? AND key < ? AND revision <= ? GROUP BY key HAVING deleted = 0";
+    this.#stateAt = db.prepare(`${stateAt} ORDER BY key LIMIT ?`).raw();
+    this.#countAt = db.prepare(`SELECT count(*) FROM (${stateAt})`).pluck();
     // NOT INDEXED reads the rows in the order of revisions, not of keys.
     this.#history = db
       .prepare(
@@ -79,43 +80,46 @@ export class SqliteLog implements RevisionLog {
   }
 
   load(): LogState {
-    const revision = this.#newest();
-    const read = (at: number): Buffer | undefined => (this.#row.get(at) as [number, Buffer] | undefined)?.[1];
-    const { entries, filed } = readLive(this.#db, revision, { seldomRead: this.#seldomRead, read });
+    const { entries, filed } = readLive(this.#db, this.#reader, this.#live);
     this.#filed = filed;
-    return { revision, entries };
+    return { revision: this.#newest(), entries };
   }
 
   append(events: readonly StoreEvent[]): void {
-    let bytes = 0;
     this.#wal?.ready();
     this.#atomically(() => {
-      for (const { entry, previous, type } of events) {
-        bytes += sizeOf(entry);
-        if (previous instanceof StoredEntry) previous.fetch();
-        this.#insert.run(
-          entry.revision,
-          entry.key,
-          entry.created,
-          previous?.revision ?? 0,
-          type === "delete" ? 1 : 0,
-          entry instanceof StoredEntry ? entry.content : entry.bytes,
-        );
-      }
-    }, events.length === 1);
+      for (let i = 0; i < events.length; i += INSERTED_TOGETHER) this.#insert(events.slice(i, i + INSERTED_TOGETHER));
+    }, events.length <= INSERTED_TOGETHER);
+    const bytes = events.reduce((sum, { entry }) => sum + sizeOf(entry), 0);
     this.#wal?.written(events.length, bytes);
+  }
+
+  #insert(events: readonly StoreEvent[]): void {
+    const values: unknown[] = [];
+    for (const { entry, previous, type } of events) {
+      if (previous instanceof StoredEntry) previous.fetch();
+      values.push(entry.revision, entry.key, entry.created, previous?.revision ?? 0, type === "delete" ? 1 : 0, entry.content ?? entry.bytes);
+    }
+    // OR ROLLBACK: SQLite then keeps no journal to undo the statement alone
+    this.#inserts[events.length] ??= this.#db.prepare(
+      `INSERT OR ROLLBACK INTO log (revision, key, created, previous, deleted, value) VALUES ${events.map(() => "(?, ?, ?, ?, ?, CAST(? AS BLOB))").join()}`,
+    );
+    this.#inserts[events.length].run(...values);
   }
 
   listAt(prefix: string, at: number, from: string | undefined, limit: number | undefined, live: Live) {
     const start = from !== undefined && compareKeys(from, prefix) > 0 ? from : prefix;
-    const rows = this.#stateAt.all(start, prefixEnd(prefix) ?? BEYOND_ALL_KEYS, at) as [revision: number, key: string][];
-    const entries = rows.slice(0, limit).map(([revision, key]): KeyValue => {
+    const range = [start, prefixEnd(prefix) ?? BEYOND_ALL_KEYS, at];
+    const rows = this.#stateAt.all(...range, limit !== undefined && Number.isFinite(limit) ? limit : -1) as [revision: number, key: string][];
+    const entries = rows.map(([revision, key]): KeyValue => {
       const now = live.get(key);
-      if (now?.revision === revision) return now;
-      const [created, bytes] = this.#row.get(revision) as [number, Buffer];
-      return { key, revision, created, bytes, memo: undefined };
+      return now?.revision === revision ? now : { key, revision, ...(this.#reader.read([revision], 0) as FiledRow), memo: undefined };
     });
-    return { entries, remaining: rows.length - entries.length };
+    if (rows.length !== limit) return { entries, remaining: 0 };
+    const pageAt = (first: string): string => JSON.stringify([at, prefix, first]);
+    const remaining = (this.#rest?.page === pageAt(start) ? this.#rest.keys : (this.#countAt.get(...range) as number)) - rows.length;
+    if (rows.length > 0) this.#rest = { page: pageAt(`${rows[rows.length - 1][1]}\0`), keys: remaining };
+    return { entries, remaining };
   }
 
   events(prefix: string, after: number, upTo: number, limit: number, live: Live): StoreEvent[] {
@@ -171,6 +175,7 @@ export class SqliteLog implements RevisionLog {
   }
 
   close(): void {
+    this.#reader.close();
     this.#close();
   }
 

@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { startEventExpiry } from "../../server/pipeline/expiry.js";
 import { watch } from "../../server/pipeline/watch.js";
 import { EVERYTHING } from "../../server/pipeline/selection.js";
@@ -46,6 +46,26 @@ describe("pipeline: Events expire", () => {
     made.clock.advance(15 * MINUTE);
     await settled(made);
     expect([made.has("events/old"), made.has("events/young")]).toEqual([false, true]);
+  });
+
+  it("removes very many from before the start in portions, the oldest first", async () => {
+    const made = await world();
+    const text = JSON.stringify({ metadata: { creationTimestamp: new Date(made.clock.now()).toISOString() } });
+    // the order of their keys is not that of their writes
+    const keys = Array.from({ length: 1300 }, (_, i) => `/registry/events/default/${(i * 7919) % 1300}`);
+    await Promise.all(keys.map((key) => made.store.write(key, () => ({ action: "put", encode: () => ({ bytes: text }) }))));
+    made.clock.advance(30 * MINUTE);
+    const expiry = startEventExpiry(made.services, { clock: made.clock, sortedAtOnce: 1000 });
+    await made.create("events/new", event);
+    await vi.waitFor(() => expect(made.clock.next()).toBeDefined(), { timeout: 20_000, interval: 5 });
+    const commits: string[][] = [];
+    made.store.watch({ prefix: "/registry/events/", after: made.store.revision, onEvents: (events) => commits.push(events.map(({ key }) => key)) });
+    made.clock.advance(31 * MINUTE);
+    await vi.waitFor(() => expect(made.store.count("/registry/events/")).toBe(1), { timeout: 20_000, interval: 5 });
+    expect(commits.flat().join()).toBe(keys.join());
+    expect(Math.max(...commits.map(({ length }) => length))).toBe(512);
+    expect(made.has("events/new")).toBe(true);
+    expiry.stop();
   });
 
   it("does nothing after it was stopped", async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { RawText } from "../../apimachinery/exact.js";
-import { type SharedParts, shareParts } from "../../server/pipeline/share.js";
+import { shareParts } from "../../server/pipeline/share.js";
 
 /** A pod of a set, as it is parsed. */
 const pod = (i: number) => ({
@@ -13,10 +13,8 @@ const pod = (i: number) => ({
 
 describe("parsed objects that rest", () => {
   it("have in common what they say alike, and say the same as before", () => {
-    const known: SharedParts = new Map();
     const [first, second] = [pod(0), pod(1)];
-    shareParts(first, known);
-    shareParts(second, known);
+    shareParts(second, first);
     expect([first, second]).toEqual([pod(0), pod(1)]);
     expect(second.metadata.labels).toBe(first.metadata.labels);
     expect(second.spec.tolerations).toBe(first.spec.tolerations);
@@ -33,20 +31,18 @@ describe("parsed objects that rest", () => {
     ["empty ones", { a: [] }, { a: {} }],
     ["text that is kept as it is", { a: new RawText("{}") }, { a: new RawText("{}") }],
   ])("keep apart: %s", (_, one: { a: unknown }, other: { a: unknown }) => {
-    const known: SharedParts = new Map();
     const [a, b] = [one.a, other.a];
-    shareParts(one, known);
-    shareParts(other, known);
+    expect(shareParts(other, one)).toBe(false);
     expect(one.a).toBe(a);
     expect(other.a).toBe(b);
     expect(other).not.toBe(one);
   });
 
   it("what is frozen stays as it is", () => {
-    const known: SharedParts = new Map();
     const frozen = Object.freeze({ a: { b: 1 } });
-    shareParts({ a: { b: 1 } }, known);
-    shareParts({ c: frozen }, known);
+    const own = frozen.a;
+    shareParts({ c: frozen }, { c: { a: { b: 1 }, d: 2 } });
+    expect(frozen.a).toBe(own);
     expect(frozen).toEqual({ a: { b: 1 } });
   });
 });

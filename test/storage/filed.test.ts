@@ -1,8 +1,8 @@
 import { afterAll, describe, expect, it } from "vitest";
-import { CompactedError, openStore } from "../../storage/index.js";
+import { CompactedError, openStore, type Store } from "../../storage/index.js";
 import { FiledEntries } from "../../storage/sqlite/filed.js";
 import { findDrivers } from "./drivers.js";
-import { contents, put, record, remove, scratch } from "./helpers.js";
+import { contents, put, record, remove, scratch, text } from "./helpers.js";
 
 const folder = scratch();
 afterAll(() => folder.remove());
@@ -38,8 +38,37 @@ describe("storage: what is seldom read, after a restart", () => {
     await Promise.all([store.close(), fork.close()]);
   });
 
+  it.each(findDrivers())("$name: is all that a large store has, with the revisions that created it", async (sqlite) => {
+    const file = folder.path(`large-${sqlite.name.replace(":", "-")}.db`);
+    const first = openStore({ file, sqlite });
+    // more keys than are read at once, with characters that could be taken for separators
+    const keys = Array.from({ length: 4200 }, (_, i) => `/${i % 2 ? "events" : "pods"}/${i}${i % 100 ? "" : '\n"é😀'}`);
+    await Promise.all([...keys, ...keys.slice(0, 50)].map((key) => put(first, key, key)));
+    await first.write("/pods/1000.", () => ({ action: "put", encode: () => ({ bytes: Buffer.from([1, 0, 0xff]) }) }));
+    await remove(first, keys[8]);
+    const all = (store: Store): string =>
+      store
+        .list("/")
+        .entries.map(({ key, revision, created, bytes }) => `${key} ${revision} ${created} ${bytes.toString("hex")}`)
+        .join();
+    const before = all(first);
+    await first.close();
+
+    const store = openStore({ file, sqlite, seldomRead: "/events/", readAtOnce: 100 });
+    const [old, other] = [store.get(keys[2]), store.get(keys[4])];
+    expect(old?.isFiled).toBe(true);
+    expect(store.get(keys[2])).toBe(old);
+    expect(all(store)).toBe(before);
+    const written = await put(store, keys[2], "new");
+    expect(written.entry?.created).toBe(4);
+    await store.compact(store.revision);
+    expect(text(old)).toBe(`${keys[2]}@4204`);
+    await store.close();
+    expect(() => other?.bytes).toThrow("closed");
+  });
+
   it("cannot be read for longer than history lasts", () => {
-    const entries = new FiledEntries(() => undefined);
-    expect(() => entries.at(entries.add(5, 1))).toThrow(CompactedError);
+    const entries = new FiledEntries({ read: () => undefined });
+    expect(() => entries.at(entries.add(5))).toThrow(CompactedError);
   });
 });

@@ -1,0 +1,44 @@
+import type { PendingWrite } from "./batch.js";
+
+/** The most writes in one commit, so that it does not block the event loop for long. */
+const MOST_URGENT = 512;
+/** The same for writes that can wait. They take some milliseconds, which is what a client's request loses in each turn of the event loop. */
+const MOST_PATIENT = 48;
+
+interface Queued {
+  readonly write: PendingWrite;
+  /** The order of arrival. */
+  readonly number: number;
+}
+
+/** The writes that wait for their commit. A commit takes some of both sorts, so neither waits for the other. */
+export class WriteQueue {
+  readonly #urgent: Queued[] = [];
+  readonly #patient: Queued[] = [];
+  #again: readonly PendingWrite[] = [];
+  #arrived = 0;
+
+  get length(): number {
+    return this.#urgent.length + this.#patient.length + this.#again.length;
+  }
+
+  add(write: PendingWrite, canWait: boolean): void {
+    (canWait ? this.#patient : this.#urgent).push({ write, number: this.#arrived++ });
+  }
+
+  /** The writes of the next commit, in the order of their arrival. */
+  take(): readonly PendingWrite[] {
+    const again = this.#again;
+    if (again.length > 0) {
+      this.#again = [];
+      return again;
+    }
+    const taken = this.#urgent.splice(0, MOST_URGENT).concat(this.#patient.splice(0, MOST_PATIENT));
+    return taken.sort((a, b) => a.number - b.number).map(({ write }) => write);
+  }
+
+  /** The writes that were taken last are the next commit once more. */
+  putBack(writes: readonly PendingWrite[]): void {
+    this.#again = writes;
+  }
+}
