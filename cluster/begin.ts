@@ -3,8 +3,16 @@ import { isSkipping } from "./skipping/clock.js";
 import { startSkipping } from "./skipping/index.js";
 import type { ShutdownStack } from "./undo.js";
 
-/** Starts the controllers and the kubelets, then DNS at this port (0: any free port). `progress` is called before each step. */
-export async function begin(plane: ControlPlane, dnsPort: number | false, undo: ShutdownStack, progress: (step: string) => void = () => {}): Promise<void> {
+interface BeginOptions {
+  /** Called before each step. */
+  readonly progress?: (step: string) => void;
+  /** Starts the controllers and the kubelets in its own way. */
+  readonly start?: ((plane: ControlPlane) => void) | undefined;
+}
+
+/** Starts the controllers and the kubelets, then DNS at this port (0: any free port). */
+export async function begin(plane: ControlPlane, dnsPort: number | false, undo: ShutdownStack, options: BeginOptions = {}): Promise<void> {
+  const { progress = () => {}, start = startComponents } = options;
   const { common, clock, store, context, onMoved } = plane;
   if (isSkipping(clock)) {
     const skipping = startSkipping({
@@ -17,8 +25,8 @@ export async function begin(plane: ControlPlane, dnsPort: number | false, undo: 
     undo.add(() => skipping.stop());
   }
   if (common.runs("external-addresses")) progress("Starting the controllers and the kubelets");
-  startComponents(plane);
   undo.add(() => plane.acting?.unwind());
+  start(plane);
   if (dnsPort === false) return;
   progress("Starting DNS");
   await startNames(plane, dnsPort, undo);

@@ -299,17 +299,21 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
 
 /** Starts the components that act on objects: those of the API server itself, the controllers and the kubelets. */
 export function startComponents(plane: ControlPlane): void {
+  for (const start of componentStarts(plane)) start();
+}
+
+/** The same as steps, one for each component. */
+export function* componentStarts(plane: ControlPlane): Iterable<() => void> {
   const { common, server, tokens, volumesDir, pods, context, faults } = plane;
   const acting = createUndo();
   plane.acting = acting;
   const { ranges, runs, environment, credentials } = common;
   const { ca } = credentials.certificates;
   const dated = datedBy(context.clock);
-  const run = (components: readonly Controller[]): void => {
-    const running: RunningController[] = components.map((c) => c.start(context));
-    acting.add(() => running.reverse().map((r) => r.stop()));
-  };
-  run(apiServerControllers(ranges, server.aggregator));
+  const running: RunningController[] = [];
+  acting.add(() => running.reverse().map((r) => r.stop()));
+  const startOf = (component: Controller) => (): void => void running.push(component.start(context));
+  yield* apiServerControllers(ranges, server.aggregator).map(startOf);
   if (!runs("external-addresses")) return;
   const components = controllersOf({
     kinds: server.services.kinds,
@@ -323,7 +327,7 @@ export function startComponents(plane: ControlPlane): void {
     askServer: (question) => server.aggregator.read(question),
     faulty: faults.drivers,
   });
-  run(components.filter(({ name }) => runs(name)));
+  yield* components.filter(({ name }) => runs(name)).map(startOf);
 }
 
 /** Starts DNS at this port (0: any free port). */

@@ -21,6 +21,7 @@ import { importStartObjects, readStartObjects } from "./data/start.js";
 import { listen } from "./front.js";
 import { askedFiles, forgetKubeconfig, type Placed, writeKubeconfig } from "./kubeconfig/index.js";
 import { publishNodePorts } from "./nodeports.js";
+import { createLateStart, isLargeCluster } from "./latestart.js";
 import { noteFolder } from "./leftovers.js";
 import type { ClusterOptions } from "./options.js";
 import { skippingClock } from "./skipping/clock.js";
@@ -70,10 +71,12 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
     const begun = new Promise<void>((resolve) => {
       beginEvents = resolve;
     });
+    const late = isLargeCluster(store) ? createLateStart(begun, undo) : undefined;
     const plane = createControlPlane(
       common,
       {
         begun,
+        wake: late?.started,
         store,
         clock,
         onMoved: kept?.write,
@@ -109,7 +112,7 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
         now: clock.now(),
       }),
     ]);
-    await begin(plane, options.dnsPort ?? 0, undo, progress);
+    await begin(plane, options.dnsPort ?? 0, undo, { progress, start: late?.start });
     if (options.publishNodePorts) await openNodePorts(plane, options.publishNodePorts, undo);
     if (options.publishIngress) {
       const { openIngress } = await import("./ingress/index.js");
@@ -118,8 +121,9 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
     const connection = connectionOf(common, port);
     // the user's certificate may not match the address, but the server is in this process
     await importStartObjects(brought, { ...connection, url: connection.server, insecure: options.certificate !== undefined, proxy: false });
+    const settle = async (): Promise<void> => (late ? undefined : plane.context.activity.idle());
     // so that clients of a ready cluster find the default service account and schedulable nodes
-    await plane.context.activity.idle();
+    await settle();
     await saved;
     // history begins here, as in an API server that has just started
     if (first) await store.compact(store.revision);
@@ -130,7 +134,7 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
     undo.add(() => forgetKubeconfig(connection.server));
     for (const file of files) placed.push(await writeKubeconfig(file, connection, folder));
     // a fork made now must have the Events as well
-    await plane.context.activity.idle();
+    await settle();
     const stop = async (): Promise<void> => {
       await plane.offspring.end();
       await undo.unwind();

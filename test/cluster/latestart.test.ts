@@ -1,0 +1,67 @@
+import { cpSync } from "node:fs";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { startCluster } from "../../cluster/index.js";
+import { openStore } from "../../storage/index.js";
+import { scratch } from "../storage/helpers.js";
+
+const folder = scratch();
+afterAll(() => folder.remove());
+
+const deployment = (name: string) => ({
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name },
+  spec: { selector: { matchLabels: { name } }, template: { metadata: { labels: { name } }, spec: { containers: [{ name, image: "nginx" }] } } },
+});
+
+/** A copy of a state folder with a Deployment, and with more pods than a start waits for. */
+function largeState(name: string): string {
+  cpSync(folder.path("made"), folder.path(name), { recursive: true });
+  return folder.path(name);
+}
+
+beforeAll(async () => {
+  const state = folder.path("made");
+  const first = await startCluster({ state });
+  await first.apply(deployment("old"));
+  await first.wait("deployment/old", "ready");
+  await first.stop();
+  const store = openStore({ file: path.join(state, "store.db") });
+  const ended = (name: string, revision: number): string =>
+    JSON.stringify({
+      metadata: { name, namespace: "kube-public", uid: name, resourceVersion: String(revision) },
+      spec: { containers: [{ name: "a", image: "a" }] },
+      status: { phase: "Succeeded" },
+    });
+  const names = Array.from({ length: 10_000 }, (_, i) => `ended-${i}`);
+  await Promise.all(
+    names.map((name) => store.write(`/registry/pods/kube-public/${name}`, () => ({ action: "put", encode: (at) => ({ bytes: ended(name, at) }) }))),
+  );
+  await store.close();
+});
+
+describe("a large cluster that starts again", () => {
+  it("answers before its controllers run, and they catch up with what clients wrote meanwhile", async () => {
+    const cluster = await startCluster({ state: largeState("used") });
+    try {
+      await cluster.apply(deployment("new"));
+      expect((await cluster.get("deployment/new")).status?.replicas).toBeUndefined();
+      await cluster.settle();
+      expect((await cluster.get("deployment/new")).status?.readyReplicas).toBe(1);
+      expect((await cluster.get("deployment/old")).status?.readyReplicas).toBe(1);
+    } finally {
+      await cluster.stop();
+    }
+  });
+
+  it("can stop before they run", async () => {
+    const errors: unknown[] = [];
+    const log = { debug() {}, info() {}, warn() {}, error: (...said: unknown[]) => void errors.push(said) };
+    const cluster = await startCluster({ state: largeState("stopped"), log });
+    const settled = cluster.settle();
+    await cluster.stop();
+    await settled;
+    expect(errors).toEqual([]);
+  });
+});
