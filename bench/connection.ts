@@ -2,6 +2,8 @@ import type { Socket } from "node:net";
 import type { ServerAccess } from "../cluster/access.js";
 import { type Remote, remoteServer } from "../cluster/remote.js";
 
+const JSON_TYPE = "application/json";
+
 export interface BenchReply {
   readonly code: number;
   readonly body: Buffer;
@@ -34,9 +36,7 @@ export class BenchConnection {
 
   private constructor(socket: Socket, { host }: URL, headers: Awaited<ReturnType<Remote["headers"]>>) {
     this.#socket = socket;
-    const lines = Object.entries({ Host: host, Accept: "application/json", ...headers }).flatMap(([name, value]) =>
-      [value].flat().map((one) => `${name}: ${one}\r\n`),
-    );
+    const lines = Object.entries({ Host: host, ...headers }).flatMap(([name, value]) => [value].flat().map((one) => `${name}: ${one}\r\n`));
     this.#head = lines.join("");
     socket.on("data", (chunk: Buffer) => this.#take(chunk));
     socket.on("error", (error) => this.#fail(error));
@@ -53,12 +53,14 @@ export class BenchConnection {
   }
 
   /** Rejects when the connection breaks. An HTTP error is an ordinary reply. */
-  request(method: string, path: string, body?: Buffer, type = "application/json", onData?: (chunk: Buffer) => void): Promise<BenchReply> {
+  request(method: string, path: string, body?: Buffer, type = JSON_TYPE, onData?: (chunk: Buffer) => void): Promise<BenchReply> {
     return new Promise((resolve, reject) => {
       if (this.#socket.destroyed) return reject(new Error("the connection is closed"));
       if (this.#waiting) return reject(new Error("a request is in flight already"));
       this.#waiting = { resolve, reject, onData };
-      const head = `${method} ${path} HTTP/1.1\r\n${this.#head}${body ? `Content-Type: ${type}\r\nContent-Length: ${body.length}\r\n` : ""}\r\n`;
+      // without a body, the type is that of the answer
+      const typed = body ? `Accept: ${JSON_TYPE}\r\nContent-Type: ${type}\r\nContent-Length: ${body.length}\r\n` : `Accept: ${type}\r\n`;
+      const head = `${method} ${path} HTTP/1.1\r\n${this.#head}${typed}\r\n`;
       this.#socket.write(body ? Buffer.concat([Buffer.from(head), body]) : head);
     });
   }

@@ -15,8 +15,12 @@ const OWNERS = 10;
 /** The number of namespaces that are filled at a time. */
 const TOGETHER = 5;
 /** The pause between two reads while the cluster grows, and between two looks at its memory. */
-const READ_MS = 2000;
+const READ_MS = 1000;
 const LOOK_MS = 1000;
+/** What `kubectl get` asks for. */
+const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
+/** How often the cluster is read when it has all its pods. */
+const LOOKS = 50;
 /** The share of a processor below which a server rests. */
 const REST = 0.1;
 
@@ -29,7 +33,6 @@ interface GrowingCluster extends MeasuredServer {
 /** Resolves when all objects of a collection, of which there are `count`, have as many ready pods as they want. */
 async function allReady(api: BenchApi, collection: string, count: number): Promise<void> {
   const ready = new Set<string>();
-  const { metadata } = await api.json("GET", collection);
   await new Promise<void>((resolve, reject) => {
     let stop = (): void => {};
     const take = ({ object }: BenchDocument): void => {
@@ -39,7 +42,7 @@ async function allReady(api: BenchApi, collection: string, count: number): Promi
       stop();
       resolve();
     };
-    const path = `${collection}?watch=1&resourceVersion=${metadata.resourceVersion}`;
+    const path = `${collection}?watch=1`;
     api
       .stream(
         path,
@@ -67,31 +70,50 @@ async function fill({ api, hasVolumes }: GrowingCluster, namespace: string, pods
   await Promise.all(ready);
 }
 
-/** Reads a namespace, and changes an object that is watched, again and again until `isOver`. */
-async function look(api: BenchApi, namespace: string, isOver: () => boolean): Promise<{ readonly lists: number[]; readonly events: number[] }> {
+/** Milliseconds for each request. */
+interface Looks {
+  readonly tables: number[];
+  readonly lists: number[];
+  readonly events: number[];
+}
+
+const figuresOf = (when: string, { tables, lists, events }: Looks): Figure[] =>
+  Object.entries({ "kubectl's table of 300 pods": tables, "the same pods as JSON": lists, "a change until its watch event": events }).map(([what, times]) => ({
+    name: `  ${when}, ${what}`,
+    unit: "ms",
+    value: latencyOf(times).p50,
+    latency: latencyOf(times),
+  }));
+
+async function timed(times: number[], run: () => Promise<unknown>): Promise<void> {
+  const from = performance.now();
+  await run();
+  times.push(performance.now() - from);
+}
+
+/** Reads a namespace, and changes an object with this name that is watched, again and again until `isOver`. */
+async function look(api: BenchApi, namespace: string, name: string, isOver: (looks: number) => boolean, pauseMs: number): Promise<Looks> {
   const maps = `/api/v1/namespaces/${namespace}/configmaps`;
-  const made = await api.json("POST", maps, { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "looked-at" } });
+  const made = await api.json("POST", maps, { apiVersion: "v1", kind: "ConfigMap", metadata: { name } });
   let seen = (): void => {};
   const stop = await api.stream(
     `${maps}?watch=1&resourceVersion=${made.metadata.resourceVersion}`,
     byLine(() => seen()),
   );
-  const [lists, events]: [number[], number[]] = [[], []];
+  const looks: Looks = { tables: [], lists: [], events: [] };
+  const pods = `/api/v1/namespaces/${namespace}/pods`;
   do {
-    let from = performance.now();
-    await api.must("GET", `/api/v1/namespaces/${namespace}/pods`);
-    lists.push(performance.now() - from);
-    from = performance.now();
+    await timed(looks.tables, () => api.must("GET", `${pods}?limit=500`, undefined, TABLE));
+    await timed(looks.lists, () => api.must("GET", pods));
     const event = new Promise<void>((resolve) => {
       seen = resolve;
     });
-    await api.must("PATCH", `${maps}/looked-at`, { data: { at: String(from) } }, "application/merge-patch+json");
-    await event;
-    events.push(performance.now() - from);
-    await pause(READ_MS);
-  } while (!isOver());
+    const change = { data: { at: String(looks.events.length) } };
+    await timed(looks.events, () => Promise.all([event, api.must("PATCH", `${maps}/${name}`, change, "application/merge-patch+json")]));
+    await pause(pauseMs);
+  } while (!isOver(looks.events.length));
   stop();
-  return { lists, events };
+  return looks;
 }
 
 /** Resolves when the server has hardly anything left to do. */
@@ -118,26 +140,23 @@ async function grown(cluster: GrowingCluster, pods: number, scale: number): Prom
     const before = await cpu();
     const from = performance.now();
     await fill(cluster, "scale-0", Math.min(pods, perNamespace));
-    const looking = look(api, "scale-0", () => isOver);
+    const looking = look(api, "scale-0", "meanwhile", () => isOver, READ_MS);
     let next = 1;
-    /** The processor time so far, after each namespace. */
-    const spent: number[] = [];
     await Promise.all(
       Array.from({ length: TOGETHER }, async () => {
         for (let i = next++; i < count; i = next++) {
           await fill(cluster, `scale-${i}`, Math.min(pods - i * perNamespace, perNamespace));
-          spent.push((await cpu()) ?? 0);
         }
       }),
     );
     const ms = performance.now() - from;
     const after = await cpu();
     isOver = true;
-    const { lists, events } = await looking;
+    const meanwhile = await looking;
     await sampling;
     const cpuMs = before === undefined || after === undefined ? undefined : ((after - before) * 1000) / pods;
-    const span = Math.floor(spent.length / 10);
-    const last = span > 0 ? (((spent.at(-1) as number) - (spent.at(-1 - span) as number)) * 1000) / (span * perNamespace) : undefined;
+    await rest(cluster);
+    const later = await look(api, "scale-0", "afterwards", (looks) => looks === LOOKS, 0);
     const rested = await settled(rss, scale);
     return [
       {
@@ -145,10 +164,10 @@ async function grown(cluster: GrowingCluster, pods: number, scale: number): Prom
         unit: "/s",
         value: (pods / ms) * 1000,
         cpuMs,
-        note: `in ${Math.round(ms / 1000)} s${last === undefined ? "" : `; ${last.toFixed(1)} ms CPU for each of the last`}`,
+        note: `in ${Math.round(ms / 1000)} s`,
       },
-      { name: "  meanwhile, a list of 300 pods", unit: "ms", value: latencyOf(lists).p50, latency: latencyOf(lists) },
-      { name: "  meanwhile, a change until its watch event", unit: "ms", value: latencyOf(events).p50, latency: latencyOf(events) },
+      ...figuresOf("meanwhile", meanwhile),
+      ...figuresOf("afterwards", later),
       { name: "  memory at most", unit: "MB", value: most / 1e6 },
       ...(rested ? [{ name: "  memory afterwards", unit: "MB" as const, value: rested / 1e6 }] : []),
     ];
@@ -160,6 +179,13 @@ async function grown(cluster: GrowingCluster, pods: number, scale: number): Prom
 const looksAt = ({ pid }: BenchServer): Pick<MeasuredServer, "cpu" | "rss"> => ({ cpu: () => cpuOf(pid), rss: () => rssOf(pid) });
 
 const spentOf = (seconds: number | undefined): Pick<Figure, "cpuMs"> => (seconds === undefined ? {} : { cpuMs: seconds * 1000 });
+
+/** Resolves when controllers, scheduler and kubelets have brought up a new pod. */
+async function scheduled({ access }: BenchServer): Promise<void> {
+  const api = new BenchApi(access);
+  const deployments = "/apis/apps/v1/namespaces/default/deployments";
+  await Promise.all([allReady(api, deployments, 1), api.must("POST", deployments, deploymentOf("new", 1))]).finally(() => api.close());
+}
 
 async function measured({ start, scale, withSubject }: Bench, pods: number): Promise<Figure[]> {
   // without volumes, because not every cluster makes them for claims
@@ -180,6 +206,8 @@ async function measured({ start, scale, withSubject }: Bench, pods: number): Pro
       const from = performance.now();
       const spent = await cpuOf(second.pid);
       figures.push({ name: "  started again, to the first answer", unit: "ms", value: second.startMs, ...spentOf(spent) });
+      await scheduled(second);
+      figures.push({ name: "  started again, until a new pod runs", unit: "ms", value: second.startMs + performance.now() - from });
       await rest(looksAt(second));
       figures.push({
         name: "  started again, until it rests",
@@ -187,6 +215,7 @@ async function measured({ start, scale, withSubject }: Bench, pods: number): Pro
         value: second.startMs + performance.now() - from,
         ...spentOf(await cpuOf(second.pid)),
       });
+      figures.push({ name: "  started again, memory", unit: "MB", value: ((await rssOf(second.pid)) ?? 0) / 1e6 });
     } finally {
       await second.stop();
     }
