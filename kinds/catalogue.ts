@@ -22,6 +22,8 @@ export class KindCatalogue {
   static readonly #more = new WeakMap<readonly Kind[], KindCatalogue>();
   readonly #resources: Map<string, Kind>;
   readonly #types: Map<string, Kind>;
+  /** The kind that was found last for each name of a resource. */
+  readonly #recent = new Map<string, Kind>();
   readonly #followers = new Set<(change: KindChange) => void>();
   #lists: Lists | undefined;
   #groups: ServedGroups | undefined;
@@ -58,7 +60,12 @@ export class KindCatalogue {
 
   /** By plural resource name. */
   find(group: string, version: string, resource: string): Kind | undefined {
-    return this.#resources.get(`${group}/${version}/${resource}`);
+    // every request asks a dozen times, and a key that is put together each time would cost more than the search
+    const recent = this.#recent.get(resource);
+    if (recent?.group === group && recent.version === version) return recent;
+    const kind = this.#resources.get(`${group}/${version}/${resource}`);
+    if (kind) this.#recent.set(resource, kind);
+    return kind;
   }
 
   findKind(group: string, version: string, kind: string): Kind | undefined {
@@ -96,6 +103,7 @@ export class KindCatalogue {
       if (this.#resources.get(placeOf(kind)) !== kind) throw new Error(`${placeOf(kind)} is not in the catalogue`);
       this.#resources.delete(placeOf(kind));
       this.#types.delete(typeOf(kind));
+      this.#recent.delete(kind.resource);
     }
     const isUsual = this.#isFirst && removed.length === 0 && added.every(({ schema }) => schema.builtIn);
     this.#add(added);

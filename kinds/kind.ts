@@ -247,9 +247,16 @@ export function convert(object: KubeObject, from: Kind, to: Kind): KubeObject {
 
 /** Storage prefix with slashes at both ends: `/registry/pods/`. */
 export const storagePrefix = (kind: Kind): string => {
-  const { storagePath, resource } = storedKind(kind);
-  return `/registry/${storagePath ?? resource}/`;
+  let prefix = prefixes.get(kind);
+  if (prefix === undefined) {
+    const { storagePath, resource } = storedKind(kind);
+    prefix = `/registry/${storagePath ?? resource}/`;
+    prefixes.set(kind, prefix);
+  }
+  return prefix;
 };
+/** Every request needs several prefixes, and a text that exists already is found faster in maps. */
+const prefixes = new WeakMap<Kind, string>();
 
 /** Storage key: `/registry/pods/default/web-0`, `/registry/minions/node-0`. */
 export const storageKey = (kind: Kind, namespace: string, name: string): string =>

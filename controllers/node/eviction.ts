@@ -1,8 +1,8 @@
+import { sameJson } from "../../kinds/gofmt.js";
 import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { keyOf, NODES, PODS, type Pod, splitKey } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
-import { canonicalJson } from "../runtime/hash.js";
 import { indexByNode } from "../runtime/podutil.js";
 import { createQueue, stoppable } from "../runtime/queue.js";
 import { timestamp } from "../runtime/time.js";
@@ -14,7 +14,7 @@ import type { Taint } from "./plan.js";
 const NAME = "taint-eviction-controller";
 
 const noExecute = (node: KubeObject | undefined): Taint[] => ((node?.spec?.taints ?? []) as Taint[]).filter((t) => t.effect === "NoExecute");
-const changed = (a: unknown, b: unknown): boolean => canonicalJson(a) !== canonicalJson(b);
+const changed = (a: unknown, b: unknown): boolean => !sameJson(a, b);
 
 /** A pod that will be evicted. */
 interface TimedEviction {

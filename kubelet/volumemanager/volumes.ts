@@ -43,11 +43,10 @@ export function usedVolumes(pod: Pod): core.Volume[] {
 /** The volumes that need an object that may not exist. Most pods have none. */
 export function findFallibleVolumes(pod: Pod): readonly core.Volume[] {
   const { spec } = pod;
-  if (!spec?.volumes?.length) return NONE;
+  if (!spec?.volumes?.some(isFallible)) return NONE;
   let found = known.get(spec);
   if (!found) {
-    const list = usedVolumes(pod).filter(isFallible);
-    found = list.length > 0 ? list : NONE;
+    found = usedVolumes(pod).filter(isFallible);
     known.set(spec, found);
   }
   return found;

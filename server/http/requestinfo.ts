@@ -23,11 +23,8 @@ const NAMESPACE_SUBRESOURCES = new Set(["status", "finalize"]);
 export function parsePath(pathname: string): ParsedPath {
   // a double slash at the start makes another path; slashes at the end are ignored
   if (pathname.startsWith("//")) return { type: "other", parts: [""] };
-  const parts = pathname
-    .slice(1)
-    .replace(/(?<!\/)\/+$/, "")
-    .split("/")
-    .map((part) => (part.includes("%") ? decodeURIComponent(part) : part));
+  const given = (pathname.endsWith("/") ? pathname.slice(1).replace(/(?<!\/)\/+$/, "") : pathname.slice(1)).split("/");
+  const parts = pathname.includes("%") ? given.map(decodeURIComponent) : given;
   const legacy = parts[0] === "api";
   const head = legacy ? 2 : 3;
   if ((!legacy && parts[0] !== "apis") || parts.length <= head) return { type: "other", parts };
@@ -43,8 +40,9 @@ export function parsePath(pathname: string): ParsedPath {
     inNamespace = true;
     tail = tail.slice(2);
   }
-  const [resource = "", name = "", subresource = "", ...rest] = tail;
-  return { type: "resource", path: { group, version, namespace, inNamespace, resource, name, subresource, rest: rest.join("/"), watch } };
+  const [resource = "", name = "", subresource = ""] = tail;
+  const rest = tail.length > 3 ? tail.slice(3).join("/") : "";
+  return { type: "resource", path: { group, version, namespace, inNamespace, resource, name, subresource, rest, watch } };
 }
 
 /** A URL without its query. */

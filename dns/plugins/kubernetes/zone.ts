@@ -131,8 +131,8 @@ function sliceOf(object: KubeObject): Slice {
     for (const text of endpoint.addresses ?? []) {
       const address = parseAddress(text);
       const host = endpoint.hostname || dashed(text);
-      const named = { host, podHost: endpoint.hostname || podLabel(endpoint) || host, ports, labels };
-      endpoints.push(address ? { ...named, address } : { ...named, alias: text });
+      const podHost = endpoint.hostname || podLabel(endpoint) || host;
+      endpoints.push(address ? { host, podHost, ports, labels, address } : { host, podHost, ports, labels, alias: text });
     }
   }
   return {

@@ -14,16 +14,28 @@ export interface Unknown {
   readonly raw: Buffer;
 }
 
-const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-
 /** Puts a message into an envelope. The content type and the encoding are empty for protobuf, but are written. */
 export function wrap(apiVersion: string, kind: string, message: Uint8Array): Buffer {
+  const head = headOf(apiVersion, kind);
+  const out = Buffer.allocUnsafe(head.length + fieldLength(message.length) + EMPTY_FIELDS);
+  out.set(head);
+  const start = writeTag(out, head.length, 2, message.length);
+  out.set(message, start);
+  writeTag(out, writeTag(out, start + message.length, 3, 0), 4, 0);
+  return out;
+}
+
+/** The beginning of the last envelope of each kind. Only built-in kinds have one. */
+const heads = new Map<string, { readonly apiVersion: string; readonly bytes: Uint8Array }>();
+
+function headOf(apiVersion: string, kind: string): Uint8Array {
+  const known = heads.get(kind);
+  if (known?.apiVersion === apiVersion) return known.bytes;
   const writer = new BinaryWriter().raw(MAGIC);
   writer.tag(1, WireType.LengthDelimited).fork();
-  writer.tag(1, WireType.LengthDelimited).string(apiVersion).tag(2, WireType.LengthDelimited).string(kind).join();
-  writer.tag(2, WireType.LengthDelimited).bytes(message);
-  writer.tag(3, WireType.LengthDelimited).string("").tag(4, WireType.LengthDelimited).string("");
-  return asBuffer(writer.finish());
+  const bytes = writer.tag(1, WireType.LengthDelimited).string(apiVersion).tag(2, WireType.LengthDelimited).string(kind).join().finish();
+  heads.set(kind, { apiVersion, bytes });
+  return bytes;
 }
 
 /** The length of an envelope with a message of this length. */
@@ -37,7 +49,7 @@ export function unwrap(body: Buffer): Unknown {
   if (!body.subarray(0, MAGIC.length).equals(MAGIC))
     throw new DecodeError("provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]");
   if (body.length === MAGIC.length) throw new DecodeError("empty body");
-  const found = { apiVersion: "", kind: "", raw: Buffer.alloc(0) as Buffer };
+  const found = { apiVersion: "", kind: "", raw: NOTHING };
   withGoErrors(() => {
     const reader = new ProtobufCursor(body.subarray(MAGIC.length));
     readFields(reader, "Unknown", (no, wire) => {
@@ -103,7 +115,7 @@ export function listEnvelope(apiVersion: string, kind: string, metadata: Uint8Ar
   return { head: Buffer.concat([around, inner]), separator: Buffer.alloc(0), tail: empty.subarray(empty.length - EMPTY_FIELDS) };
 }
 
-const NOTHING = new Uint8Array(0);
+const NOTHING: Buffer = Buffer.alloc(0);
 /** The envelope's empty content encoding and type: a tag and a zero each. */
 const EMPTY_FIELDS = 4;
 

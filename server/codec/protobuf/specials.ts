@@ -32,12 +32,18 @@ function raw(writer: ProtobufSink, value: unknown): void {
   writer.tag(1, WireType.LengthDelimited).bytes(text);
 }
 
+/** Most times in an object are the same. */
+let last = { text: "", seconds: Number.NaN, nanos: 0 };
+
 /** The seconds and nanoseconds since 1970 of an RFC 3339 time in UTC; the seconds may be negative. */
 function timestamp(writer: ProtobufSink, text: string): void {
-  const fraction = /\.(\d+)Z$/.exec(text)?.[1] ?? "";
-  const whole = fraction ? `${text.slice(0, -fraction.length - 2)}Z` : text;
-  writer.tag(1, WireType.Varint).int64(Date.parse(whole) / 1000);
-  writer.tag(2, WireType.Varint).int32(Number(fraction.padEnd(9, "0").slice(0, 6)) * 1000);
+  if (text !== last.text) {
+    const fraction = /\.(\d+)Z$/.exec(text)?.[1] ?? "";
+    const whole = fraction ? `${text.slice(0, -fraction.length - 2)}Z` : text;
+    last = { text, seconds: Date.parse(whole) / 1000, nanos: Number(fraction.padEnd(9, "0").slice(0, 6)) * 1000 };
+  }
+  writer.tag(1, WireType.Varint).int64(last.seconds);
+  writer.tag(2, WireType.Varint).int32(last.nanos);
 }
 
 /** Writes the content of a special type's message; undefined is Go's zero value. `struct` returns the writer of a struct. */
