@@ -2,19 +2,20 @@
  * Deletes pods that no kubelet will end: on nodes that are gone or out of service, or terminating without a node. Also deletes ended pods when there are too
  * many.
  */
-import { NODES, type Node, PODS, type Pod } from "../runtime/api.js";
+import { keyOf, NODES, type Node, PODS, type Pod } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
 import { isConflict, isNotFound, messageOf } from "../runtime/errors.js";
-import { isPodTerminal, withPodCondition } from "../runtime/podutil.js";
-import { createQueue } from "../runtime/queue.js";
+import { indexByNode, isPodTerminal, withPodCondition } from "../runtime/podutil.js";
+import { createQueue, stoppable } from "../runtime/queue.js";
 import { timestamp } from "../runtime/time.js";
 import type { Controller } from "../runtime/types.js";
 import { changeObject } from "../runtime/writes.js";
-import { type Collected, planCollection } from "./plan.js";
+import { type Collected, isOnItsWayOut, planCollection } from "./plan.js";
 
 const PERIOD_MS = 20_000;
 /** --terminated-pod-gc-threshold */
 const THRESHOLD = 12_500;
+const LEAVING = "podgc/leaving";
 
 export const podGCController: Controller = {
   name: "pod-garbage-collector",
@@ -23,6 +24,24 @@ export const podGCController: Controller = {
     const nodes = ctx.informers.informer<Node>(NODES);
     const client = controllerClient(ctx.client, "pod-garbage-collector").resource<Pod>(PODS);
     const quarantine = new Map<string, number>();
+    const podsOn = indexByNode(pods);
+    pods.addIndex(LEAVING, (pod) => (isOnItsWayOut(pod) ? [""] : []));
+    /** Nodes that may be missing although pods are on them. */
+    const missed = new Set<string>();
+    const check = ({ spec: { nodeName } }: Pod): void => {
+      if (nodeName && !nodes.get("", nodeName)) missed.add(nodeName);
+    };
+    const stops = [
+      pods.handle({ add: check, update: (pod, old) => pod.spec.nodeName !== old.spec.nodeName && check(pod) }),
+      nodes.handle({ delete: ({ metadata: { name = "" } }) => missed.add(name) }),
+    ];
+
+    /** Upstream looks at all pods, which would stop a large cluster for a second each time. */
+    const candidates = (): Pod[] => {
+      for (const node of missed) if (nodes.get("", node) || podsOn(node).length === 0) missed.delete(node);
+      const found = new Set([...pods.byIndex(LEAVING, ""), ...[...missed].flatMap((node) => podsOn(node))]);
+      return [...found].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
+    };
 
     /**
      * Sets the phase to Failed first: otherwise clients that watch the pod would see it go while it is Running. Source: markFailedAndDeletePodWithCondition.
@@ -49,12 +68,12 @@ export const podGCController: Controller = {
       name: "pod-garbage-collector",
       reconcile: async () => {
         const nodeOf = (name: string): Node | undefined => nodes.get("", name);
-        const found = planCollection({ pods: pods.list(), nodeOf, quarantine, threshold: THRESHOLD, now: ctx.clock.now() });
+        const found = planCollection({ pods: candidates(), nodeOf, quarantine, threshold: THRESHOLD, now: ctx.clock.now() });
         await Promise.all(found.map(end));
         return { requeueAfterMs: PERIOD_MS, periodic: "periodic" };
       },
     });
     queue.add("");
-    return queue;
+    return stoppable(...stops, queue.stop);
   },
 };

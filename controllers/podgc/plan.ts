@@ -12,6 +12,9 @@ const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 const isOver = (pod: Pod): boolean => !["Pending", "Running", "Unknown"].includes(pod.status?.phase ?? "");
 const isEvicted = (pod: Pod): boolean => pod.status?.phase === "Failed" && pod.status.reason === "Evicted";
 
+/** Whether a pod can be collected although its node exists. */
+export const isOnItsWayOut = (pod: Pod): boolean => isOver(pod) || isTerminating(pod);
+
 /** Evicted ones first, then the older ones. Source: byEvictionAndCreationTimestamp. */
 function firstToGo(a: Pod, b: Pod): number {
   if (isEvicted(a) !== isEvicted(b)) return isEvicted(a) ? -1 : 1;
@@ -31,6 +34,7 @@ export interface Collected {
 }
 
 export interface PodGCInput {
+  /** At least those that are on their way out, and those on missing nodes. */
   readonly pods: readonly Pod[];
   nodeOf(name: string): Node | undefined;
   /** Missing nodes, and until when the controller waits for them. The plan updates this map. */

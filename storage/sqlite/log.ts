@@ -16,6 +16,8 @@ type EventRow = [revision: number, key: string, created: number, previous: numbe
 
 /** The revisions that one sweep checks, which takes a millisecond or two. */
 const SWEEP_REVISIONS = 256;
+/** A store counts as busy if this much is written during one compaction. */
+const BUSY_BYTES = 16 * 1024 * 1024;
 /** The most rows in one statement. A call takes SQLite's drivers as long as several rows. */
 const INSERTED_TOGETHER = 16;
 /** Greater than every key, because SQLite sorts blobs after text. */
@@ -38,6 +40,8 @@ export class SqliteLog implements RevisionLog {
   readonly #getMeta: SqliteStatement;
   readonly #setMeta: SqliteStatement;
   #compacted: number;
+  /** The bytes that were written since the last compaction began. */
+  #appended = 0;
   #filed: readonly FiledEntries[] = [];
   /** The number of keys after the last page that was listed: the next page need not count them again. */
   #rest: { readonly page: string; readonly keys: number } | undefined;
@@ -91,6 +95,7 @@ export class SqliteLog implements RevisionLog {
       for (let i = 0; i < events.length; i += INSERTED_TOGETHER) this.#insert(events.slice(i, i + INSERTED_TOGETHER));
     }, events.length <= INSERTED_TOGETHER);
     const bytes = events.reduce((sum, { entry }) => sum + sizeOf(entry), 0);
+    this.#appended += bytes;
     this.#wal?.written(events.length, bytes);
   }
 
@@ -137,6 +142,7 @@ export class SqliteLog implements RevisionLog {
     this.#wal?.ready();
     this.#setMeta.run(revision, "compacted");
     this.#compacted = revision;
+    this.#appended = 0;
     this.#wal?.foldSoon();
     // repeated from time to time, beginning soon after the start of a cluster
     void this.reserve?.fill();
@@ -145,7 +151,8 @@ export class SqliteLog implements RevisionLog {
   sweep(): boolean {
     const compacted = this.#compacted;
     const swept = this.#meta("swept");
-    if (swept >= compacted) return !shrink(this.#db, this.#wal);
+    // a busy store needs its free pages again at once, and moving pages would only slow it down
+    if (swept >= compacted) return this.#appended > BUSY_BYTES || !shrink(this.#db, this.#wal);
     const next = Math.min(compacted, swept + SWEEP_REVISIONS);
     this.#wal?.ready();
     this.#atomically(() => {
