@@ -90,9 +90,9 @@ export class LogStore implements OpenedStore {
     const { from, limit, at = this.#revision } = options;
     if (at > this.#revision) throw new FutureRevisionError(at, this.#revision);
     if (at < this.compacted) throw new CompactedError(at, this.compacted);
-    if (at === this.#revision) return { ...this.#keys.list(prefix, from, limit), revision: at };
-    this.#checkOpen();
-    return { ...this.#log.listAt(prefix, at, from, limit, this.#keys), revision: at };
+    if (at !== this.#revision) this.#checkOpen();
+    const { entries, remaining } = at === this.#revision ? this.#keys.list(prefix, from, limit) : this.#log.listAt(prefix, at, from, limit, this.#keys);
+    return { entries, remaining, revision: at };
   }
 
   write(key: string, decide: Decide, canWait = false): Promise<WriteOutcome> {

@@ -1,3 +1,4 @@
+import { cloneJson } from "../../apimachinery/exact.js";
 import type { Gvk, KubeObject, OwnerReference, Pod, PodTemplateSpec } from "./api.js";
 
 /** metav1.NewControllerRef: the owner reference to the managing controller. */
@@ -31,7 +32,7 @@ export function podFromTemplate(template: PodTemplateSpec, parent: KubeObject, g
       annotations: { ...annotations },
       ownerReferences: [controllerRef(parent, gvk)],
     },
-    spec: structuredClone(template.spec ?? { containers: [] }) as Pod["spec"],
+    spec: cloneJson(template.spec ?? { containers: [] }) as Pod["spec"],
   };
   if (Object.keys(pod.metadata.annotations!).length === 0) delete pod.metadata.annotations;
   if (finalizers?.length) pod.metadata.finalizers = [...finalizers];

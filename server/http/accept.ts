@@ -37,7 +37,8 @@ export function parseAccept(header: string): AcceptClause[] {
  * Whether the router accepts a request for a handler with these types: by name or with a wildcard, without parameters. Source: go-restful Route.matchesAccept.
  */
 export function routeAccepts(header: string | undefined, produces: readonly string[]): boolean {
-  if (!header) return true;
+  // client-go accepts all types after its favourite
+  if (!header || header.endsWith(", */*")) return true;
   return header.split(",").some((part) => {
     const type = trim(part.split(";")[0] ?? "");
     return type === "*/*" || produces.includes(type);

@@ -4,7 +4,7 @@ import { apiVersionOf, type Kind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { schemaOfKind } from "../../kinds/schema/index.js";
 import { builtIn, type KindSchema } from "../../kinds/schema/schema.js";
-import { decodeBody as decode, expectKind, type GroupVersionKind, jsonSource, NAMELESS, yamlSource } from "../codec/body.js";
+import { decodeBody as decode, type GroupVersionKind, jsonSource, NAMELESS, yamlSource } from "../codec/body.js";
 import { DecodeError } from "../codec/errors.js";
 import { plain, type ExactJson } from "../codec/json.js";
 import { loadOnce } from "../codec/lazy.js";
@@ -58,7 +58,8 @@ export async function decodeBody(
   accepts: readonly string[] = [],
 ): Promise<KubeObject> {
   const form = formOf(request);
-  const expected = { ...expectKind(kind), accepts, schema: schema ?? schemaOfKind(kind.group, kind.version, kind.kind) ?? kind.schema };
+  const { group, version } = kind;
+  const expected = { group, version, kind: kind.kind, accepts, schema: schema ?? schemaOfKind(group, version, kind.kind) ?? kind.schema };
   const { object, strictErrors } = await refuseUndecodable(() =>
     decode(bytesOf(request), expected, { yaml: form === "yaml", protobuf: form === "protobuf", strict: ctx.fieldValidation === "Strict" }),
   );

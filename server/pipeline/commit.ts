@@ -39,7 +39,7 @@ function decisionOf(services: Deciding, kind: Kind, key: string, { action, objec
   if (unchanged && action === "put" && isStored(entry, kind, stored)) return { action: "none" };
   if (action === "delete") return { action, encode: (revision) => encodeAt(stored, revision, storedKind(kind).schema) };
   const encode = (revision: number): Encoded => encodeFitting(storedKind(kind), key, stored, revision, entry?.revision ?? 0);
-  return { action, encode: kind.uncached ? (revision) => ({ ...encode(revision), seldomRead: true }) : encode };
+  return { action, encode: kind.uncached ? (revision) => Object.assign(encode(revision), { seldomRead: true }) : encode };
 }
 
 /**

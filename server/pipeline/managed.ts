@@ -57,6 +57,8 @@ export function trackUpdate(
   live: KubeObject | undefined,
   next: KubeObject,
 ): KubeObject {
+  const { resetFields, onlyFields } = fieldRulesOf(kind, subresource);
+  const { convert, isForm } = conversionOf(services, kind);
   return updateManagedFields({
     schema: kind.schema,
     live,
@@ -65,7 +67,9 @@ export function trackUpdate(
     subresource,
     apiVersion: apiVersionOf(kind),
     nowIso: timestamp(services.now()),
-    ...fieldRulesOf(kind, subresource),
-    ...conversionOf(services, kind),
+    resetFields,
+    onlyFields,
+    convert,
+    isForm,
   });
 }

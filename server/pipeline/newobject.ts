@@ -49,8 +49,8 @@ export function prepareNewObject(services: Deciding, ctx: RequestContext, target
   meta.uid = services.uid();
   if (name && !meta.name && (meta.generateName || kind.namelessGetsUid)) meta.name = name;
   hook?.beginCreate?.(object, ctx, services);
-  const { name: user, ...asker } = ctx.user;
-  prepareForCreate(kind, object, { ...asker, now: services.now(), user, warn: ctx.trusted ? undefined : (text) => ctx.warn(text) });
+  const { name: user, uid, groups, extra } = ctx.user;
+  prepareForCreate(kind, object, { uid, groups, extra, now: services.now(), user, warn: ctx.trusted ? undefined : (text) => ctx.warn(text) });
   const errors = validateCreate(kind, object, hook?.findings?.(object, undefined, target, ctx, services));
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
   // the cluster's own components read no warnings

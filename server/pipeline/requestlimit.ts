@@ -60,9 +60,11 @@ function refusal(kind: Kind, key: string, object: KubeObject, json: number, prev
  * `previous` is the revision that it replaces, 0 for none.
  */
 export function encodeFitting(kind: Kind, key: string, object: KubeObject, revision: number, previous: number): Encoded {
-  const bare = { ...object, metadata: { ...object.metadata, managedFields: undefined } };
   const whole = encodeAt(object, revision, kind.schema);
+  // a character has at most three bytes
+  if (whole.bytes.length * 3 < MEASURED_FROM) return whole;
   const size = Buffer.byteLength(whole.bytes);
+  const bare = { ...object, metadata: { ...object.metadata, managedFields: undefined } };
   if (size > FAR_TOO_LARGE) {
     const never = refusal(kind, key, bare, size, previous);
     if (never) throw never;

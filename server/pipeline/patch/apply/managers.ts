@@ -140,9 +140,9 @@ function startingManagers(context: UpdateContext): ManagedFields {
 
 /** The object with these managedFields; the object and its metadata are copied. */
 export function withManagedFields(object: KubeObject, entries: ManagedFieldsEntry[] | undefined): KubeObject {
-  const { managedFields, ...metadata } = object.metadata ?? {};
-  if (entries === managedFields && object.metadata) return object;
-  return { ...object, metadata: entries ? { ...metadata, managedFields: entries } : metadata };
+  if (object.metadata && entries === object.metadata.managedFields) return object;
+  const { managedFields: _, ...metadata }: KubeObject["metadata"] = object.metadata ?? {};
+  return { ...object, metadata: entries ? Object.assign(metadata, { managedFields: entries }) : metadata };
 }
 
 /**

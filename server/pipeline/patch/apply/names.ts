@@ -6,6 +6,8 @@ export const FIELD_MANAGER_MAX_LENGTH = 128;
 
 /** The default manager of a request: the user agent up to the first slash, only printable characters, at most 128 bytes. May be empty. */
 export function defaultManager(userAgent: string): string {
+  const plain = /^[ -.0-~]{0,128}(?=\/|$)/.exec(userAgent);
+  if (plain) return plain[0];
   let out = "";
   let bytes = 0;
   for (const ch of userAgent.split("/", 1)[0] ?? "") {
