@@ -81,9 +81,9 @@ function followLive(): () => number {
 
 /** From this much memory in use on, the heap may grow by a fixed amount before V8 collects again. Left alone, V8 would let it grow to four times what is in use. */
 const LARGE_BYTES = 200 * 1024 * 1024;
-const GROWTH_BYTES = 400 * 1024 * 1024;
+const GROWTH_BYTES = 300 * 1024 * 1024;
 /** With fewer percent, V8 would do little else than collect. */
-const LEAST_GROWTH = 20;
+const LEAST_GROWTH = 15;
 
 /** By how many percent the heap may grow until the next full collection; 0: as V8 decides. */
 export const heapGrowth = (live: number): number => (live > LARGE_BYTES ? Math.max(LEAST_GROWTH, Math.round((100 * GROWTH_BYTES) / live)) : 0);

@@ -89,10 +89,9 @@ export class StoredEntry implements KeyValue {
     this.#form?.share?.(this.memo, neighbour);
   }
 
-  /** Keeps only the bytes. */
+  /** Keeps only the bytes, unless the entry is closed: then its parsed form is the smaller one. */
   forget(): void {
-    this.#bytes ??= this.#written();
-    this.memo = undefined;
+    if (this.#bytes !== undefined) this.memo = undefined;
   }
 
   /** Takes the bytes out of the file. To be called before the entry is replaced or deleted, because watchers can still read it then. */

@@ -1,6 +1,7 @@
 /** Where there are many entries, those that rest are kept in one form only: parsed, and with the parts in common that others have, too. Their bytes are made when a client asks for them. */
 import { StoredEntry } from "./entry.js";
 import type { ChangeEvent } from "./event.js";
+import { firstSegments } from "./keys.js";
 import type { KeyValue } from "./store.js";
 
 /** How many bytes of open entries must be added before the next search for entries to close. */
@@ -15,6 +16,10 @@ const TURN = 64;
 const QUIET_MS = 100;
 const QUIET = 0.5;
 const BUSY_STEPS = 2;
+/** When this many entries have been closed, the store counts as large. */
+const MANY_CLOSED = 5000;
+/** Entries of one resource whose sizes differ less than this are taken for alike, such as pods in the same stage. */
+const ALIKE_BYTES = 256;
 // Saved when the module is loaded, so that a test with fake timers does not stop the store.
 const nextTurn = setImmediate;
 const later = setTimeout;
@@ -32,6 +37,9 @@ const openBytes = (entry: KeyValue | undefined): number => (entry instanceof Sto
 /**
  * Saves memory by closing entries: only their parsed form is kept, and their bytes are made on demand. This happens when there are many open entries, and only
  * to those that were not written since the last search. A small store closes none, and entries that change often stay open.
+ *
+ * A large store closes each entry one commit after its own. V8 frees such young garbage almost for nothing, but would keep older garbage until it has looked
+ * at the whole heap, which takes seconds.
  */
 export class OpenEntries {
   #bytes = 0;
@@ -40,17 +48,40 @@ export class OpenEntries {
   #looked = 0;
   #newest = 0;
   #isWaiting = false;
+  #closed = 0;
+  /** The changes of the last commit, in a large store. */
+  #young: readonly ChangeEvent[] = [];
+  /** The parsed form that was closed last, by resource and size. */
+  readonly #alike = new Map<string, unknown>();
 
-  constructor(private readonly step = STEP_BYTES) {
+  constructor(
+    private readonly step = STEP_BYTES,
+    private readonly manyClosed = MANY_CLOSED,
+  ) {
     this.#limit = step;
   }
 
   take(events: readonly ChangeEvent[], live: () => readonly KeyValue[]): void {
+    if (this.#closed >= this.manyClosed) {
+      this.#closeYoung();
+      this.#young = events;
+      return;
+    }
     for (const { type, entry, previous } of events) this.#bytes += (type === "put" ? openBytes(entry) : 0) - openBytes(previous);
     this.#newest = events[events.length - 1].revision;
     if (this.#bytes <= this.#limit) return;
     if (this.#bytes > this.#limit + BUSY_STEPS * this.step) this.#look(live());
     else if (!this.#isWaiting) this.#wait(live);
+  }
+
+  #closeYoung(): void {
+    for (const { type, entry } of this.#young) {
+      const size = type === "put" ? openBytes(entry) : 0;
+      if (size === 0) continue;
+      const sort = `${firstSegments(entry.key)}${Math.floor(size / ALIKE_BYTES)}`;
+      (entry as StoredEntry).close(this.#alike.get(sort));
+      this.#alike.set(sort, entry.memo);
+    }
   }
 
   #wait(live: () => readonly KeyValue[]): void {
@@ -80,6 +111,7 @@ export class OpenEntries {
       }
     }
     void closeAll(resting);
+    this.#closed += resting.length;
     this.#looked = this.#newest;
     this.#limit = this.#bytes + this.step;
   }

@@ -116,9 +116,9 @@ async function look(api: BenchApi, namespace: string, name: string, isOver: (loo
   return looks;
 }
 
-/** Resolves when the server has hardly anything left to do. */
-async function rest({ cpu }: Pick<MeasuredServer, "cpu">): Promise<void> {
-  for (let before = await cpu(); ; ) {
+/** Resolves when the server has hardly anything left to do, or after this many looks. */
+async function rest({ cpu }: Pick<MeasuredServer, "cpu">, looks = Number.POSITIVE_INFINITY): Promise<void> {
+  for (let before = await cpu(), left = looks; left > 0; left--) {
     await pause(LOOK_MS);
     const after = await cpu();
     if (before === undefined || after === undefined || after - before < (REST * LOOK_MS) / 1000) return;
@@ -155,7 +155,8 @@ async function grown(cluster: GrowingCluster, pods: number, scale: number): Prom
     const meanwhile = await looking;
     await sampling;
     const cpuMs = before === undefined || after === undefined ? undefined : ((after - before) * 1000) / pods;
-    await rest(cluster);
+    // a real control plane never rests: it renews the Leases of its nodes
+    await rest(cluster, 10);
     const later = await look(api, "scale-0", "afterwards", (looks) => looks === LOOKS, 0);
     const rested = await settled(rss, scale);
     return [

@@ -2,7 +2,7 @@ import { semanticEqual } from "../../kinds/validation/equality.js";
 import { CONTROLLER_REVISIONS, type ControllerRevision, DAEMON_SETS, type DaemonSet, keyOf, NODES, type Node, PODS, type Pod } from "../runtime/api.js";
 import { wakesOwners } from "../runtime/dependents.js";
 import { controllerOf } from "../runtime/podtemplate.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createQueue, sizeBy, stoppable } from "../runtime/queue.js";
 import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
 import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
 import { shouldRun } from "./nodes.js";
@@ -20,7 +20,7 @@ function start(ctx: ControllerContext): RunningController {
   const nodes = ctx.informers.informer<Node>(NODES);
   const revisions = ctx.informers.informer<ControllerRevision>(CONTROLLER_REVISIONS);
   const deps = createReconcilerDeps(ctx, NAME, "DaemonSet");
-  const queue = createQueue(ctx, { name: "daemonset", workers: 2, reconcile: createReconcile(deps) });
+  const queue = createQueue(ctx, { name: "daemonset", workers: 2, sizeOf: sizeBy(sets, (set) => set.status?.desiredNumberScheduled), reconcile: createReconcile(deps) });
   pods.addIndex(BY_NODE, (pod) => (pod.spec.nodeName && controllerOf(pod)?.kind === "DaemonSet" ? [pod.spec.nodeName] : []));
 
   /** A node's change concerns the sets that must add or remove a pod there, and those whose counts are out of date. Source: syncNodeUpdate. */

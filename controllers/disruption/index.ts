@@ -6,7 +6,8 @@ import { controllerClient } from "../runtime/context.js";
 import { isConflict, isNotFound, messageOf, unless } from "../runtime/errors.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { explainKind } from "../runtime/journal.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { indexBySelector, selectedIn } from "../runtime/selected.js";
+import { createQueue, sizeBy, stoppable } from "../runtime/queue.js";
 import type { ServedResources } from "../runtime/served.js";
 import { selectorText } from "../runtime/selectortext.js";
 import { timestamp } from "../runtime/time.js";
@@ -44,7 +45,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
     };
 
     const sync = async (budget: PodDisruptionBudget): Promise<ReconcileResult> => {
-      const own = pods.list(budget.metadata.namespace).filter((pod) => selects(budget, pod));
+      const own = selectedIn(pods, budget.metadata.namespace ?? "", budget.spec.selector?.matchLabels, (pod) => selects(budget, pod));
       if (own.length === 0) tell(budget, "Normal", "NoPods", "No matching pods found");
       let scale = 0;
       if (asksControllers(budget.spec)) {
@@ -77,6 +78,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
 
     const queue = createQueue(ctx, {
       name: "disruption",
+      sizeOf: sizeBy(budgets, (budget) => budget.status?.expectedPods),
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const budget = budgets.get(namespace, name);
@@ -121,10 +123,11 @@ export const disruptionController = (served: ServedResources): Controller => ({
       },
     });
 
+    const budgetsNear = indexBySelector(budgets, (budget) => budget.spec.selector?.matchLabels);
     /** A pod belongs to one budget; where several match, any of them will do. */
     const wakeBudget = (pod: Pod): void => {
       if (!pod.metadata.labels) return;
-      const found = budgets.list(pod.metadata.namespace).filter((budget) => selects(budget, pod));
+      const found = budgetsNear(pod).filter((budget) => selects(budget, pod));
       const [first] = found;
       if (!first) return;
       if (found.length > 1) {

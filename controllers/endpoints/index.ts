@@ -1,7 +1,7 @@
 import type { Informer } from "../../client/client.js";
 import { ENDPOINTS, keyOf, PODS, SERVICES, splitKey } from "../runtime/api.js";
 import { followServices } from "../runtime/endpoints/follow.js";
-import { ENDPOINTS_PATIENCE_MS, ENDPOINTS_WORTH_WAITING, hasEndpoints, ServiceSelectorCache, selects, TriggerTimes } from "../runtime/endpoints/pods.js";
+import { ENDPOINT_WEIGHT, ENDPOINTS_PATIENCE_MS, ENDPOINTS_WORTH_WAITING, hasEndpoints, podsOf, TriggerTimes } from "../runtime/endpoints/pods.js";
 import { isNamespaceTerminating, isNotFound, messageOf, unless } from "../runtime/errors.js";
 import { createQueue, stoppable } from "../runtime/queue.js";
 import type { Controller } from "../runtime/types.js";
@@ -18,7 +18,6 @@ export const endpointsController: Controller = {
     const services: Informer = ctx.informers.informer(SERVICES);
     const pods: Informer = ctx.informers.informer(PODS);
     const endpoints: Informer = ctx.informers.informer(ENDPOINTS);
-    const selectors = new ServiceSelectorCache();
     const times = new TriggerTimes();
 
     const queue = createQueue(ctx, {
@@ -30,6 +29,7 @@ export const endpointsController: Controller = {
         const subsets: { addresses?: unknown[] }[] = endpoints.get(namespace, name)?.subsets ?? [];
         return subsets.reduce((n, s) => n + (s.addresses?.length ?? 0), 0) >= ENDPOINTS_WORTH_WAITING;
       },
+      sizeOf: (key) => times.countOf(key) * ENDPOINT_WEIGHT,
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const service = services.get(namespace, name);
@@ -40,7 +40,7 @@ export const endpointsController: Controller = {
           return;
         }
         if (!hasEndpoints(service)) return;
-        const selected = pods.list(namespace).filter((p) => selects(service.spec.selector, p.metadata.labels));
+        const selected = podsOf(pods, service);
         const next = planEndpoints(service, selected, current, times.next(key, service, selected));
         if (!next) return;
         try {
@@ -56,7 +56,7 @@ export const endpointsController: Controller = {
         }
       },
     });
-    const stops = [...followServices(services, pods, selectors, (key) => queue.add(key)), endpoints.handle({ delete: (o) => queue.add(keyOf(o)) })];
+    const stops = [...followServices(services, pods, (key) => queue.add(key)), endpoints.handle({ delete: (o) => queue.add(keyOf(o)) })];
     // Endpoints whose service was deleted before a restart. Records of old leader elections have no service and stay.
     for (const o of endpoints.list()) if (o.metadata.annotations?.[LEADER] === undefined) queue.add(keyOf(o));
     return stoppable(...stops, queue.stop);

@@ -1,7 +1,7 @@
 import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { followServices } from "../runtime/endpoints/follow.js";
-import { ENDPOINTS_PATIENCE_MS, ENDPOINTS_WORTH_WAITING, hasEndpoints, ServiceSelectorCache, selects, TriggerTimes } from "../runtime/endpoints/pods.js";
+import { ENDPOINT_WEIGHT, ENDPOINTS_PATIENCE_MS, ENDPOINTS_WORTH_WAITING, hasEndpoints, podsOf, TriggerTimes } from "../runtime/endpoints/pods.js";
 import { isNamespaceTerminating, isNotFound, unless } from "../runtime/errors.js";
 import { createQueue, stoppable } from "../runtime/queue.js";
 import type { Controller } from "../runtime/types.js";
@@ -37,7 +37,6 @@ export const endpointSliceController: Controller = {
     const zones = followZones(nodes, () => {
       for (const [key, state] of hinted) if (state.isOverloaded(zones.shares())) queue.add(key);
     });
-    const selectors = new ServiceSelectorCache();
     const times = new TriggerTimes();
     /** Slices that the controller is writing now: the next event of each comes from that write. Source: k8s.io/endpointslice/util EndpointSliceTracker. */
     const writing = new Set<string>();
@@ -59,7 +58,7 @@ export const endpointSliceController: Controller = {
         return;
       }
       if (!hasEndpoints(service)) return;
-      const selected = pods.list(namespace).filter((p) => selects(service.spec.selector, p.metadata.labels));
+      const selected = podsOf(pods, service);
       const existing = slices.byIndex(SERVICE_INDEX, key).filter((s) => !s.metadata.deletionTimestamp);
       const time = times.next(key, service, selected);
       const hints = hinted.get(key) ?? new HintState(ctx.goesOn && hasHintsByTopology(service, existing));
@@ -92,6 +91,7 @@ export const endpointSliceController: Controller = {
       workers: 5,
       patienceMs: ENDPOINTS_PATIENCE_MS,
       patient: (key) => slices.byIndex(SERVICE_INDEX, key).reduce((n, s) => n + (s.endpoints?.length ?? 0), 0) >= ENDPOINTS_WORTH_WAITING,
+      sizeOf: (key) => times.countOf(key) * ENDPOINT_WEIGHT,
       reconcile: sync,
     });
     const sliceMoved = (slice: KubeObject): void => {
@@ -101,11 +101,11 @@ export const endpointSliceController: Controller = {
       ctx.journal.source("endpoint-slice-controller", ({ kind, namespace = "", name }) => {
         const service = kind === "Service" ? services.get(namespace, name) : undefined;
         if (!service) return [];
-        const selected = hasEndpoints(service) ? pods.list(namespace).filter((p) => selects(service.spec.selector, p.metadata.labels)) : [];
+        const selected = hasEndpoints(service) ? podsOf(pods, service) : [];
         const byHand = slices.list(namespace).some((s) => s.metadata.labels?.[SERVICE_NAME] === name && (s.endpoints?.length ?? 0) > 0);
         return aboutService(service, selected, byHand);
       }),
-      ...followServices(services, pods, selectors, (key) => queue.add(key)),
+      ...followServices(services, pods, (key) => queue.add(key)),
       slices.handle({
         update: (slice, old) => {
           if (writing.delete(keyOf(slice))) return;

@@ -4,7 +4,7 @@ import type { LabelSelector } from "../../kinds/validation/metadata.js";
 import { JOBS, type Job, keyOf, PODS, type Pod, splitKey } from "../runtime/api.js";
 import { findController } from "../runtime/dependents.js";
 import { controllerOf } from "../runtime/podtemplate.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createQueue, sizeBy, stoppable } from "../runtime/queue.js";
 import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
 import type { Controller } from "../runtime/types.js";
 import { isTracked } from "./pods.js";
@@ -23,7 +23,7 @@ export const jobController: Controller = {
     const pods = ctx.informers.informer<Pod>(PODS);
     const deps = createReconcilerDeps(ctx, NAME, "Job");
     const podClient = deps.client.resource<Pod>(PODS);
-    const queue = createQueue(ctx, { name: "job", workers: 5, reconcile: createReconcile(deps) });
+    const queue = createQueue(ctx, { name: "job", workers: 5, sizeOf: sizeBy(jobs, ({ status }) => (status?.active ?? 0) + (status?.succeeded ?? 0)), reconcile: createReconcile(deps) });
     const look = (job: Job): void => queue.add(keyOf(job));
     const jobOf = (pod: Pod): Job | undefined => findController(jobs, "Job", pod);
 

@@ -1,6 +1,6 @@
 import { keyOf, PODS, type Pod, type ReplicaSet } from "../runtime/api.js";
 import { wakesOwners } from "../runtime/dependents.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createQueue, sizeBy, stoppable } from "../runtime/queue.js";
 import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
 import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
 import { type Flavour, REPLICA_SET, REPLICATION_CONTROLLER } from "./flavours.js";
@@ -21,7 +21,7 @@ function start(ctx: ControllerContext, flavour: Flavour): RunningController {
   const sets = ctx.informers.informer<ReplicaSet>(resource);
   const pods = ctx.informers.informer<Pod>(PODS);
   const reconcile = createReconcile({ ...createReconcilerDeps(ctx, component, gvk.kind), flavour });
-  const queue = createQueue(ctx, { name: resource.resource, workers: 5, reconcile });
+  const queue = createQueue(ctx, { name: resource.resource, workers: 5, sizeOf: sizeBy(sets, (set) => set.status?.replicas), reconcile });
   const look = (set: ReplicaSet): void => queue.add(keyOf(set));
   return stoppable(
     sets.handle({ add: look, update: look }),

@@ -5,6 +5,7 @@ import { isNotFound, unless } from "../runtime/errors.js";
 import { createPodControl } from "../runtime/podcontrol.js";
 import { controllerOf, podFromTemplate } from "../runtime/podtemplate.js";
 import { isPodActive, isPodTerminating, nextAvailabilityCheck } from "../runtime/podutil.js";
+import { selectedIn } from "../runtime/selected.js";
 import { slowStart } from "../runtime/slowstart.js";
 import type { ReconcilerDeps } from "../runtime/reconcilerdeps.js";
 import type { Reconcile, ReconcileResult } from "../runtime/types.js";
@@ -35,9 +36,9 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     if (!owner) return [];
     const related = new Map<string, Pod>();
     for (const sibling of ownedBy(sets, owner.uid)) {
-      for (const pod of pods.list(sibling.metadata.namespace)) {
-        if (matchesLabelSelector(selectorOf(sibling), pod.metadata.labels)) related.set(pod.metadata.uid ?? "", pod);
-      }
+      const selector = selectorOf(sibling);
+      const matches = (pod: Pod): boolean => matchesLabelSelector(selector, pod.metadata.labels);
+      for (const pod of selectedIn(pods, sibling.metadata.namespace ?? "", selector?.matchLabels, matches)) related.set(pod.metadata.uid ?? "", pod);
     }
     return [...related.values()];
   };

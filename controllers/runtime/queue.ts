@@ -1,6 +1,21 @@
+import type { Informer } from "../../client/client.js";
+import { type KubeObject, splitKey } from "./api.js";
 import { exponentialBackoff } from "./backoff.js";
 import { QueueCounts } from "./queuecounts.js";
 import type { ControllerContext, WorkQueue, QueueOptions, Repeats, RunningController, Timer } from "./types.js";
+
+/** From this number of pods on, a key waits: about ten times as long as its reconcile takes. */
+const LARGE = 500;
+const WAIT_MS_A_POD = 0.03;
+
+/** `sizeOf` for a queue whose keys name objects that tell their size. */
+export const sizeBy =
+  <T extends KubeObject>(informer: Informer<T>, size: (object: T) => number | undefined) =>
+  (key: string): number => {
+    const { namespace, name } = splitKey(key);
+    const object = informer.get(namespace, name);
+    return (object && size(object)) ?? 0;
+  };
 
 /**
  * The work queue of one controller, first come, first served. A key waits at most once and runs at most once at a time. Work starts after the current turn, so
@@ -50,9 +65,24 @@ export function createQueue(
     waiting.splice(0, taken);
   };
 
-  const enqueue = (key: string): void => {
+  const line = (key: string): void => {
     waiting.push(key);
     if (options.patient?.(key) === false) urgent.add(key);
+  };
+
+  const enqueue = (key: string): void => {
+    const size = options.sizeOf?.(key) ?? 0;
+    if (size < LARGE) {
+      line(key);
+      return;
+    }
+    // deferred work must hold a count of its own
+    if (patienceMs !== undefined) ctx.activity.begin();
+    ctx.activity.defer(() => {
+      if (!stopped) line(key);
+      schedule();
+      if (patienceMs !== undefined) ctx.activity.end();
+    }, size * WAIT_MS_A_POD);
   };
 
   const work = async (key: string): Promise<void> => {

@@ -102,6 +102,8 @@ export interface QueueOptions {
   readonly patienceMs?: number;
   /** Which keys may wait that long; all by default. A key that may not wait starts the waiting ones too. */
   patient?(key: string): boolean;
+  /** How many pods one reconcile of the key looks at. With hundreds, the key waits while other work goes on, so that one look serves many changes. */
+  sizeOf?(key: string): number;
   readonly reconcile: Reconcile;
 }
 

@@ -2,7 +2,7 @@
 import type { Informer, Informers } from "../../client/client.js";
 import { selectorFromSet } from "../../kinds/labels.js";
 import { NAMESPACES, POD_DISRUPTION_BUDGETS, type PodDisruptionBudget, SERVICES } from "../runtime/api.js";
-import { ServiceSelectorCache } from "../runtime/endpoints/pods.js";
+import { indexServices } from "../runtime/endpoints/pods.js";
 import {
   CLAIMS,
   CLASSES,
@@ -52,7 +52,6 @@ export class SchedulerCache {
   private readonly assumedVolumes = new Map<string, PersistentVolume>();
   /** Claims with a chosen node. */
   private readonly assumedClaims = new Map<string, string>();
-  private readonly services = new ServiceSelectorCache();
 
   constructor(
     private readonly informers: Informers,
@@ -65,6 +64,7 @@ export class SchedulerCache {
     this.devices = new DeviceInventory(informers, now);
     const budgets = informers.informer<PodDisruptionBudget>(POD_DISRUPTION_BUDGETS);
     const namespaces = informers.informer(NAMESPACES);
+    const servicesOf = indexServices(informers.informer(SERVICES));
     this.volumes.addIndex(VOLUMES_BY_USE, (volume) => {
       const ref = volume.spec.claimRef;
       return [useOf(volumeClass(volume), ref && `${ref.namespace}/${ref.name}`)];
@@ -72,7 +72,7 @@ export class SchedulerCache {
     this.facts = {
       cluster: this.cluster,
       nominations: this.nominations,
-      serviceSelector: (pod) => selectorFromSet(Object.assign({}, ...this.services.selectorsFor(pod))),
+      serviceSelector: (pod) => selectorFromSet(Object.assign({}, ...servicesOf(pod).map(({ spec }) => spec.selector))),
       budgets: () => budgets.list(),
       devices: this.devices,
       namespaceLabels: (name) => namespaces.get("", name)?.metadata.labels,
@@ -123,7 +123,6 @@ export class SchedulerCache {
       this.claims.handle({ add: (claim) => onClaim(claim), update: onClaim, delete: (claim) => claimMoved(keyOf(claim)) }),
       ...this.devices.watch(changed),
       ...watchCsi(this.informers, changed),
-      this.informers.informer(SERVICES).handle({ add: (s) => this.services.put(s), update: (s) => this.services.put(s), delete: (s) => this.services.drop(s) }),
     ];
   }
 

@@ -1,6 +1,6 @@
 import { CLAIMS, keyOf, type PersistentVolumeClaim, PODS, type Pod, STATEFUL_SETS, type StatefulSet } from "../runtime/api.js";
 import { wakesOwners } from "../runtime/dependents.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createQueue, sizeBy, stoppable } from "../runtime/queue.js";
 import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
 import type { Controller } from "../runtime/types.js";
 import { parentAndOrdinal } from "./identity.js";
@@ -17,7 +17,7 @@ export const statefulSetController: Controller = {
     const pods = ctx.informers.informer<Pod>(PODS);
     const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
     const reconcile = createReconcile(createReconcilerDeps(ctx, NAME, "StatefulSet"));
-    const queue = createQueue(ctx, { name: "statefulset", workers: 5, reconcile });
+    const queue = createQueue(ctx, { name: "statefulset", workers: 5, sizeOf: sizeBy(sets, (set) => set.status?.replicas), reconcile });
     const look = (set: StatefulSet): void => queue.add(keyOf(set));
 
     const remove = [

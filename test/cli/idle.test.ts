@@ -20,7 +20,7 @@ describe("memory of a server that idles", () => {
   });
 
   it("grows in smaller steps where much is in use", () => {
-    expect([190, 400, 1600, 4000].map((live) => heapGrowth(live * MB))).toEqual([0, 100, 25, 20]);
+    expect([190, 300, 1200, 4000].map((live) => heapGrowth(live * MB))).toEqual([0, 100, 25, 15]);
   });
 
   it("and the process goes on", async () => {

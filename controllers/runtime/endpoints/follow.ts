@@ -1,34 +1,23 @@
 import type { Informer } from "../../../client/client.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import { keyOf } from "../api.js";
-import { podMatters, type ServiceSelectorCache } from "./pods.js";
+import { indexServices, labelsMoved, podMatters } from "./pods.js";
 
 /** Adds a service's key whenever the service changes, or a pod that it selects or has selected. Returns a function that stops this. */
-export function followServices(services: Informer, pods: Informer, selectors: ServiceSelectorCache, add: (key: string) => void): (() => void)[] {
+export function followServices(services: Informer, pods: Informer, add: (key: string) => void): (() => void)[] {
+  const servicesOf = indexServices(services);
+  const serviceMoved = (service: KubeObject): void => add(keyOf(service));
   const podMoved = (pod: KubeObject): void => {
-    for (const key of selectors.servicesOf(pod)) add(key);
+    for (const service of servicesOf(pod)) serviceMoved(service);
   };
-  const serviceMoved = (service: KubeObject): void => {
-    selectors.put(service);
-    add(keyOf(service));
+  const update = (pod: KubeObject, old: KubeObject): void => {
+    if (!podMatters(pod, old)) return;
+    if (labelsMoved(pod, old)) podMoved(old);
+    podMoved(pod);
   };
   return [
-    services.handle({
-      add: serviceMoved,
-      update: serviceMoved,
-      delete: (service) => {
-        selectors.drop(service);
-        add(keyOf(service));
-      },
-    }),
-    pods.handle({
-      add: podMoved,
-      update: (pod, old) => {
-        if (!podMatters(pod, old)) return;
-        podMoved(old);
-        podMoved(pod);
-      },
-      delete: podMoved,
-    }),
+    services.handle({ add: serviceMoved, update: serviceMoved, delete: serviceMoved }),
+    // all services are added anyway, so the pods that exist need no look
+    pods.handle({ add: podMoved, update, delete: podMoved }, []),
   ];
 }

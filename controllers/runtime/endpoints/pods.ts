@@ -2,7 +2,9 @@
  * Functions over pods and services for both endpoint controllers. Sources: k8s.io/endpointslice util/controller_utils.go, utils.go,
  * util/trigger_time_tracker.go.
  */
+import type { Informer } from "../../../client/client.js";
 import type { KubeObject } from "../../../kinds/object.js";
+import { indexBySelector, selectedIn } from "../selected.js";
 import { parseTime, timestamp } from "../time.js";
 
 export interface ServicePort {
@@ -18,6 +20,8 @@ export const IS_HEADLESS = "service.kubernetes.io/headless";
 export const ENDPOINTS_PATIENCE_MS = 50;
 /** Services with fewer endpoints are updated at once, as upstream does: a delay pays for large services only. */
 export const ENDPOINTS_WORTH_WAITING = 16;
+/** Writing an endpoint takes as long as this many looks at a pod. */
+export const ENDPOINT_WEIGHT = 4;
 export const LAST_CHANGE = "endpoints.kubernetes.io/last-change-trigger-time";
 
 const terminal = (pod: KubeObject): boolean => pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
@@ -60,6 +64,10 @@ export function selects(selector: Readonly<Record<string, string>>, labels: Read
   return true;
 }
 
+/** The pods that a service selects, sorted by name. */
+export const podsOf = (pods: Informer, { metadata, spec }: KubeObject): KubeObject[] =>
+  selectedIn(pods, metadata.namespace ?? "", spec.selector, (pod) => selects(spec.selector, pod.metadata.labels));
+
 /** Whether an update of a pod can matter to endpoints (podEndpointsChanged). */
 export function podMatters(pod: KubeObject, old: KubeObject): boolean {
   if (pod.metadata.deletionTimestamp !== old.metadata.deletionTimestamp || isReady(pod) !== isReady(old) || terminal(pod) !== terminal(old)) return true;
@@ -68,52 +76,16 @@ export function podMatters(pod: KubeObject, old: KubeObject): boolean {
   return labelsMoved(pod, old);
 }
 
-function labelsMoved(a: KubeObject, b: KubeObject): boolean {
+export function labelsMoved(a: KubeObject, b: KubeObject): boolean {
   const [x, y] = [a.metadata.labels ?? {}, b.metadata.labels ?? {}];
   const keys = Object.keys(x);
   return keys.length !== Object.keys(y).length || keys.some((k) => x[k] !== y[k]);
 }
 
-/** Which services of a namespace select a pod. Events of services update it, so that a pod's event needs no list. */
-export class ServiceSelectorCache {
-  private readonly byNamespace = new Map<string, Map<string, Readonly<Record<string, string>>>>();
-
-  put(service: KubeObject): void {
-    const namespace = service.metadata.namespace ?? "";
-    let of = this.byNamespace.get(namespace);
-    if (!hasEndpoints(service)) {
-      of?.delete(service.metadata.name ?? "");
-      return;
-    }
-    if (!of) {
-      of = new Map();
-      this.byNamespace.set(namespace, of);
-    }
-    of.set(service.metadata.name ?? "", service.spec.selector);
-  }
-
-  drop(service: KubeObject): void {
-    const namespace = service.metadata.namespace ?? "";
-    const of = this.byNamespace.get(namespace);
-    of?.delete(service.metadata.name ?? "");
-    if (of?.size === 0) this.byNamespace.delete(namespace);
-  }
-
-  /** Keys of the services that select the pod. */
-  servicesOf(pod: KubeObject): string[] {
-    return this.selecting(pod).map(([name]) => `${pod.metadata.namespace}/${name}`);
-  }
-
-  /** The selectors of these services. */
-  selectorsFor(pod: KubeObject): Readonly<Record<string, string>>[] {
-    return this.selecting(pod).map(([, selector]) => selector);
-  }
-
-  private selecting(pod: KubeObject): [name: string, selector: Readonly<Record<string, string>>][] {
-    const found: [string, Readonly<Record<string, string>>][] = [];
-    for (const one of this.byNamespace.get(pod.metadata.namespace ?? "") ?? []) if (selects(one[1], pod.metadata.labels)) found.push(one);
-    return found;
-  }
+/** Returns a function that finds the services that select a pod. */
+export function indexServices(services: Informer): (pod: KubeObject) => KubeObject[] {
+  const near = indexBySelector(services, (service) => service.spec?.selector);
+  return (pod) => near(pod).filter((service) => hasEndpoints(service) && selects(service.spec.selector, pod.metadata.labels));
 }
 
 /** Remembers the last seen times of each service, and returns which change caused an update: the earliest of the new times, RFC 3339, or undefined. */
@@ -135,6 +107,11 @@ export class TriggerTimes {
     this.seen.set(key, now);
     if (!last) return created ? timestamp(created) : undefined;
     return least === undefined ? undefined : timestamp(least);
+  }
+
+  /** How many pods with a Ready condition the service had last. */
+  countOf(key: string): number {
+    return this.seen.get(key)?.pods.size ?? 0;
   }
 
   forget(key: string): void {
