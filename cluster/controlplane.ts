@@ -272,6 +272,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
     informers,
     context: createContext({
       ...{ client, informers, clock, log, random, activity, heartbeats, journal, goesOn: own.wake !== undefined, begun: own.begun },
+      isBehind: () => store.isBehind === true,
       longestRetryMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
     }),
     time,

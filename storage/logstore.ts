@@ -78,6 +78,10 @@ export class LogStore implements OpenedStore {
     return this.#log.compacted;
   }
 
+  get isBehind(): boolean {
+    return this.#queue.isBehind;
+  }
+
   get(key: string): KeyValue | undefined {
     return this.#keys.get(key);
   }

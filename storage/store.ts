@@ -166,6 +166,8 @@ export interface Store {
   readonly revision: number;
   /** Reads from before this revision throw CompactedError. */
   readonly compacted: number;
+  /** More writes that can wait are queued than the next commit takes. */
+  readonly isBehind?: boolean;
   get(key: string): KeyValue | undefined;
   /** Entries sorted by the bytes of their keys. */
   list(prefix: string, options?: StoreListOptions): ListResult;

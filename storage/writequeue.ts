@@ -22,6 +22,10 @@ export class WriteQueue {
     return this.#urgent.length + this.#patient.length + this.#again.length;
   }
 
+  get isBehind(): boolean {
+    return this.#patient.length > MOST_PATIENT;
+  }
+
   add(write: PendingWrite, canWait: boolean): void {
     (canWait ? this.#patient : this.#urgent).push({ write, number: this.#arrived++ });
   }

@@ -20,7 +20,12 @@ function start(ctx: ControllerContext): RunningController {
   const nodes = ctx.informers.informer<Node>(NODES);
   const revisions = ctx.informers.informer<ControllerRevision>(CONTROLLER_REVISIONS);
   const deps = createReconcilerDeps(ctx, NAME, "DaemonSet");
-  const queue = createQueue(ctx, { name: "daemonset", workers: 2, sizeOf: sizeBy(sets, (set) => set.status?.desiredNumberScheduled), reconcile: createReconcile(deps) });
+  const queue = createQueue(ctx, {
+    name: "daemonset",
+    workers: 2,
+    sizeOf: sizeBy(sets, (set) => set.status?.desiredNumberScheduled),
+    reconcile: createReconcile(deps),
+  });
   pods.addIndex(BY_NODE, (pod) => (pod.spec.nodeName && controllerOf(pod)?.kind === "DaemonSet" ? [pod.spec.nodeName] : []));
 
   /** A node's change concerns the sets that must add or remove a pod there, and those whose counts are out of date. Source: syncNodeUpdate. */

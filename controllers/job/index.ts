@@ -23,7 +23,12 @@ export const jobController: Controller = {
     const pods = ctx.informers.informer<Pod>(PODS);
     const deps = createReconcilerDeps(ctx, NAME, "Job");
     const podClient = deps.client.resource<Pod>(PODS);
-    const queue = createQueue(ctx, { name: "job", workers: 5, sizeOf: sizeBy(jobs, ({ status }) => (status?.active ?? 0) + (status?.succeeded ?? 0)), reconcile: createReconcile(deps) });
+    const queue = createQueue(ctx, {
+      name: "job",
+      workers: 5,
+      sizeOf: sizeBy(jobs, ({ status }) => (status?.active ?? 0) + (status?.succeeded ?? 0)),
+      reconcile: createReconcile(deps),
+    });
     const look = (job: Job): void => queue.add(keyOf(job));
     const jobOf = (pod: Pod): Job | undefined => findController(jobs, "Job", pod);
 

@@ -18,11 +18,12 @@ export function createContext(deps: {
   readonly heartbeats?: Heartbeats;
   readonly journal?: DecisionJournal;
   readonly goesOn?: boolean;
+  readonly isBehind?: () => boolean;
   readonly begun?: Promise<void> | undefined;
   readonly eventNames?: EventNames;
   readonly longestRetryMs?: number;
 }): ControllerContext {
-  const { client, informers, clock, log, random, goesOn, begun, longestRetryMs } = deps;
+  const { client, informers, clock, log, random, goesOn, isBehind, begun, longestRetryMs } = deps;
   const activity = deps.activity ?? createActivity();
   const eventNames = deps.eventNames ?? createEventNames();
   const recorder = createRecorders({ client, clock, log, activity, eventNames, begun });
@@ -39,6 +40,7 @@ export function createContext(deps: {
     journal: deps.journal ?? createJournal(clock),
     queues: new QueueCounts(),
     goesOn,
+    isBehind,
     longestRetryMs,
   };
 }

@@ -8,6 +8,9 @@ import type { ControllerContext, WorkQueue, QueueOptions, Repeats, RunningContro
 const LARGE = 500;
 const WAIT_MS_A_POD = 0.03;
 
+/** Whether more work may begin in this turn, after `begun` pieces. A few always may, so that no controller waits for the others. */
+export const mayBegin = (ctx: Pick<ControllerContext, "isBehind">, begun: number): boolean => begun < 2 || !ctx.isBehind?.();
+
 /** `sizeOf` for a queue whose keys name objects that tell their size. */
 export const sizeBy =
   <T extends KubeObject>(informer: Informer<T>, size: (object: T) => number | undefined) =>
@@ -22,7 +25,7 @@ export const sizeBy =
  * that all changes of one turn cause one reconcile.
  */
 export function createQueue(
-  ctx: Pick<ControllerContext, "clock" | "log" | "activity"> & Partial<Pick<ControllerContext, "queues" | "longestRetryMs">>,
+  ctx: Pick<ControllerContext, "clock" | "log" | "activity"> & Partial<Pick<ControllerContext, "queues" | "longestRetryMs" | "isBehind">>,
   options: QueueOptions,
 ): WorkQueue {
   const workers = options.workers ?? 1;
@@ -61,8 +64,9 @@ export function createQueue(
   const pump = (): void => {
     if (stopped) return;
     let taken = 0;
-    while (taken < waiting.length && running.size < workers) void work(waiting[taken++]);
+    while (taken < waiting.length && running.size < workers && mayBegin(ctx, taken)) void work(waiting[taken++]);
     waiting.splice(0, taken);
+    schedule();
   };
 
   const line = (key: string): void => {

@@ -55,6 +55,8 @@ export interface ControllerContext {
   random(): number;
   /** In a fork: the origin's controllers have handled these objects already, so Events are not written again. */
   readonly goesOn?: boolean;
+  /** Whether the API server has more writes to do than it can do at once. Work that waits in a queue takes far less memory than writes that wait there. */
+  readonly isBehind?: () => boolean;
   /** Counts work in progress, so that `settle` knows when the control plane is at rest. */
   readonly activity: Activity;
   /** The counts of all queues, for /metrics. */

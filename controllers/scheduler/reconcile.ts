@@ -2,6 +2,7 @@
 import type { Client } from "../../client/client.js";
 import { isNotFound, messageOf, unless } from "../runtime/errors.js";
 import { isPodTerminal } from "../runtime/podutil.js";
+import { mayBegin } from "../runtime/queue.js";
 import type { DecisionNotes } from "../runtime/journal.js";
 import { addClaimIndex, claimNamesOf, podsOf, type ResourceClaim, usesClaims } from "../runtime/resourceclaims.js";
 import { createSeriesEvents, type SeriesEvents } from "../runtime/seriesevents.js";
@@ -210,9 +211,9 @@ export class Scheduler implements RunningController {
   private pump(): void {
     if (this.stopped) return;
     const until = performance.now() + TURN_MS;
-    for (let key = this.queue.next(); key !== undefined; key = this.queue.next()) {
+    for (let key = this.queue.next(), count = 1; key !== undefined; key = this.queue.next(), count++) {
       this.schedule(key);
-      if (performance.now() > until && this.queue.length) {
+      if ((performance.now() > until || !mayBegin(this.ctx, count)) && this.queue.length) {
         setImmediate(() => this.pump());
         return;
       }

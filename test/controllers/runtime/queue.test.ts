@@ -72,6 +72,36 @@ describe("controller runtime: queue", () => {
     expect(asked).toEqual(["a", "b", "urgent"]);
   });
 
+  it.each([undefined, 60_000])("lets a key with very many pods wait for other work, but no small one (patience: %s)", async (patienceMs) => {
+    const ctx = setup();
+    const done: string[] = [];
+    const sizeOf = (key: string): number => (key === "large" ? 2_000_000 : 499);
+    const queue = createQueue(ctx, { name: "q", patienceMs, patient: () => false, sizeOf, reconcile: async (key) => void done.push(key) });
+    ctx.activity.begin();
+    for (const key of ["large", "small", "large"]) queue.add(key);
+    for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
+    expect(done).toEqual(["small"]);
+    ctx.activity.end();
+    await ctx.activity.idle();
+    expect(done).toEqual(["small", "large"]);
+    queue.add("large");
+    queue.stop();
+    await ctx.activity.idle();
+    expect(done).toHaveLength(2);
+  });
+
+  it("begins little in each turn while the API server is behind", async () => {
+    let isBehind = true;
+    let begun = 0;
+    const queue = createQueue({ ...setup(), isBehind: () => isBehind }, { name: "q", workers: 20, reconcile: () => new Promise(() => begun++) });
+    for (let i = 0; i < 10; i++) queue.add(`k${i}`);
+    await new Promise(setImmediate);
+    expect(begun).toBe(2);
+    isBehind = false;
+    await new Promise(setImmediate);
+    expect(begun).toBe(10);
+  });
+
   it("is patient only for so long", async () => {
     const ctx = setup();
     ctx.activity.begin();

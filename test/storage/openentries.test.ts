@@ -1,0 +1,31 @@
+import { describe, expect, it, vi } from "vitest";
+import { shareParts } from "../../server/pipeline/share.js";
+import { StoredEntry } from "../../storage/entry.js";
+import { ChangeEvent } from "../../storage/event.js";
+import { OpenEntries } from "../../storage/openentries.js";
+
+const FORM = { text: (memo: unknown) => JSON.stringify(memo), share: shareParts };
+const labelsOf = (entry: StoredEntry): unknown => (entry.memo as { labels: unknown }).labels;
+
+describe("storage: open entries", () => {
+  it("are closed one commit after their own once many have been closed, and keep their bytes", async () => {
+    const open = new OpenEntries(100, 3);
+    const live: StoredEntry[] = [];
+    const commit = (): StoredEntry => {
+      const memo = { name: `pod-${live.length}`, labels: { app: "web" } };
+      const entry = new StoredEntry(`/registry/pods/${memo.name}`, live.length + 2, 2, { bytes: JSON.stringify(memo), memo, form: FORM });
+      live.push(entry);
+      open.take([new ChangeEvent("put", entry, undefined)], () => live);
+      return entry;
+    };
+    const [first] = [commit(), commit()];
+    expect(first.isOpen).toBe(true);
+    for (let i = 0; i < 20; i++) commit();
+    await vi.waitFor(() => expect(first.isOpen).toBe(false), { interval: 1 });
+    const [a, b, c] = [commit(), commit(), commit()];
+    expect([a, b, c].map(({ isOpen }) => isOpen)).toEqual([false, false, true]);
+    expect(labelsOf(b)).toBe(labelsOf(a));
+    b.forget();
+    expect(b.bytes.toString()).toBe('{"name":"pod-23","labels":{"app":"web"}}');
+  });
+});
