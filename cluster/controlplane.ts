@@ -125,6 +125,9 @@ const PROXY_SEED = 0x70726f;
 /** The same for faults with a probability. */
 const FAULT_SEED = 0x666c74;
 
+/** The user and the field manager of the API server's own client. */
+const [SELF, AGENT] = ["system:apiserver", "kube-apiserver"];
+
 /** A user who has repaired what a controller failed at should not wait for minutes. Moved clocks keep client-go's back-off, because they skip it. */
 const BRISK_RETRY_MS = 1000;
 
@@ -213,15 +216,14 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
   const audience = new Audience();
   if (own.audit) audience.join(own.audit);
   const wire = new Audience(audience);
-  const [self, agent] = ["system:apiserver", "kube-apiserver"];
   const faults = createFaults(
     services.kinds,
     seededRandom(seed ^ FAULT_SEED),
     () => store.revision,
     () => client,
   );
-  const silent = createClient(services, self, agent);
-  const client: Client = auditedClient(faultyClient(silent, faults.requests, self, agent), audience, self, agent);
+  const silent = createClient(services, SELF, AGENT);
+  const client: Client = auditedClient(faultyClient(silent, faults.requests, SELF, AGENT), audience, SELF, AGENT);
   const recorded = recordedSettings(options.requests);
   const informers = createInformers(services);
   undo.add(() => informers.stop());

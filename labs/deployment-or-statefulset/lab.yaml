@@ -82,10 +82,11 @@ steps:
   wrong:
   # the server leaves out the field that it does not know
   - kubectl apply -f statefulset.yaml --validate=false
+# kubectl 1.32 waits for ever if the pod is replaced between two of its requests, as on a busy machine
 - solution: |
     kubectl exec redis-0 -- redis-cli set city Seoul
     kubectl exec redis-0 -- redis-cli save
-    kubectl delete pod redis-0
+    kubectl delete pod redis-0 --timeout=10s
     kubectl wait --for=create pod/redis-0 --timeout=10s
     kubectl wait --for=condition=Ready pod/redis-0 --timeout=10s
   also:
