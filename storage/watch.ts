@@ -18,8 +18,8 @@ interface PrefixWatchers {
  */
 export class Watchers {
   readonly #groups = new Map<string, PrefixWatchers>();
-  /** The number of groups by the length of their prefix, the shortest first. */
-  readonly #lengths: { readonly length: number; groups: number }[] = [];
+  /** The number of groups by the length of their prefix, the shortest first, with the last characters that such prefixes have had. */
+  readonly #lengths: { readonly length: number; groups: number; readonly ends: number[] }[] = [];
   readonly #onError: (error: unknown) => void;
 
   /** `onError` is called if a watcher throws; the watcher is stopped. */
@@ -33,7 +33,7 @@ export class Watchers {
     if (group === undefined) {
       group = { prefix, subscriptions: new Set(), run: [] };
       this.#groups.set(prefix, group);
-      this.#countLength(prefix.length, 1);
+      this.#countLength(prefix, 1);
     }
     group.subscriptions.add(subscription);
     return { stop: () => this.#remove(prefix, subscription) };
@@ -46,8 +46,10 @@ export class Watchers {
     for (const event of events) {
       const key = event.key;
       let heard = false;
-      for (const { length } of this.#lengths) {
+      for (const { length, ends } of this.#lengths) {
         if (length > key.length) break;
+        // most prefixes end with a slash, which rules out most lengths without making a text
+        if (length > 0 && !ends.includes(key.charCodeAt(length - 1))) continue;
         const group = this.#groups.get(key.slice(0, length));
         if (group === undefined) continue;
         heard = true;
@@ -90,16 +92,21 @@ export class Watchers {
     const group = this.#groups.get(prefix);
     if (group === undefined || !group.subscriptions.delete(subscription) || group.subscriptions.size > 0) return;
     this.#groups.delete(prefix);
-    this.#countLength(prefix.length, -1);
+    this.#countLength(prefix, -1);
   }
 
-  #countLength(length: number, by: number): void {
+  #countLength(prefix: string, by: number): void {
+    const { length } = prefix;
+    const end = prefix.charCodeAt(length - 1);
     const lengths = this.#lengths;
     let at = 0;
     while (at < lengths.length && lengths[at].length < length) at++;
     const found = lengths[at];
-    if (found?.length !== length) lengths.splice(at, 0, { length, groups: by });
+    if (found?.length !== length) lengths.splice(at, 0, { length, groups: by, ends: [end] });
     else if (found.groups + by === 0) lengths.splice(at, 1);
-    else found.groups += by;
+    else {
+      found.groups += by;
+      if (!found.ends.includes(end)) found.ends.push(end);
+    }
   }
 }
