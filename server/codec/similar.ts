@@ -1,6 +1,6 @@
 /**
  * Reads JSON texts that are much alike, such as the pods of one Deployment. A part that has the same bytes as in the text before is not read again: both values
- * share it. This takes a third of the time of JSON.parse, and a fifth of the memory. The values must not be modified.
+ * share it. For pods, this takes two thirds of the time of JSON.parse, and less than a third of the memory. The values must not be modified.
  */
 import { define } from "../../apimachinery/exact.js";
 
