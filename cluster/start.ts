@@ -71,7 +71,8 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
     const begun = new Promise<void>((resolve) => {
       beginEvents = resolve;
     });
-    const late = isLargeCluster(store) ? createLateStart(begun, undo) : undefined;
+    // an import waits for controllers: for definitions to be established, and for the accounts of new namespaces
+    const late = isLargeCluster(store) && brought.found.length === 0 ? createLateStart(begun, undo) : undefined;
     const plane = createControlPlane(
       common,
       {

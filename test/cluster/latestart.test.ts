@@ -1,4 +1,4 @@
-import { cpSync } from "node:fs";
+import { cpSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { startCluster } from "../../cluster/index.js";
@@ -50,6 +50,18 @@ describe("a large cluster that starts again", () => {
       await cluster.settle();
       expect((await cluster.get("deployment/new")).status?.readyReplicas).toBe(1);
       expect((await cluster.get("deployment/old")).status?.readyReplicas).toBe(1);
+    } finally {
+      await cluster.stop();
+    }
+  });
+
+  it("starts its controllers first if it imports objects that need them", async () => {
+    const from = folder.path("new.json");
+    const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "a", namespace: "new" }, spec: { containers: [{ name: "a", image: "nginx" }] } };
+    writeFileSync(from, JSON.stringify({ apiVersion: "v1", kind: "List", items: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: "new" } }, pod] }));
+    const cluster = await startCluster({ state: largeState("importing"), from });
+    try {
+      expect((await cluster.get("pod/a", { namespace: "new" })).status?.phase).toBe("Running");
     } finally {
       await cluster.stop();
     }
