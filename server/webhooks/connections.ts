@@ -80,6 +80,8 @@ export async function dial({ host, port, name, trust, connect: bring }: Connecti
       if (safely) limit = setTimeout(() => fail("net/http: TLS handshake timeout"), HANDSHAKE_MS);
       else ready();
     };
+    // a connection to a pod must close when its server has ended it, or it would stay among the idle ones
+    socket.allowHalfOpen = false;
     socket.on("error", failed);
     if (brought) connected();
     else socket.once("connect", connected);

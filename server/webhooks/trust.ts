@@ -67,9 +67,19 @@ export function certificateFault(socket: TLSSocket, host: string, { bundle }: We
   const shown = new X509Certificate(raw);
   const fault = timeFault(shown, now) ?? nameFault(host, subjectaltname, String(subject.CN ?? ""));
   if (fault !== undefined || socket.authorized) return fault;
-  if (String(socket.authorizationError) === "INVALID_PURPOSE") return "x509: certificate specifies an incompatible key usage";
+  const why = String(socket.authorizationError);
+  // OpenSSL takes a certificate with the name of its authority for a self-signed one. Knative makes such certificates, and Go looks at the signature
+  const isSigned = why === "DEPTH_ZERO_SELF_SIGNED_CERT" && bundle.some((one) => hasSigned(one, shown, now));
+  if (isSigned && (shown.keyUsage?.some((purpose) => FOR_SERVERS.includes(purpose)) ?? true)) return undefined;
+  if (isSigned || why === "INVALID_PURPOSE") return "x509: certificate specifies an incompatible key usage";
   return `x509: certificate signed by unknown authority${hint(shown, bundle, now)}`;
 }
+
+/** The extended key usages serverAuth and any. */
+const FOR_SERVERS = ["1.3.6.1.5.5.7.3.1", "2.5.29.37.0"];
+
+const hasSigned = (authority: X509Certificate, shown: X509Certificate, now: Date): boolean =>
+  authority.ca && authority.subject === shown.issuer && timeFault(authority, now) === undefined && shown.verify(authority.publicKey);
 
 function timeFault({ validFrom, validTo }: X509Certificate, now: Date): string | undefined {
   const [from, to] = [new Date(validFrom), new Date(validTo)];

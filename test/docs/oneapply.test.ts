@@ -8,6 +8,7 @@ import { describe, expect, it, vi } from "vitest";
 import { startCluster } from "../../cluster/index.js";
 import { hasTool } from "../cli/mockube.js";
 import { ROOT, read } from "../presubmit/files.js";
+import { Api } from "../support/http.js";
 
 const MANIFEST = "examples/statefulset/corrected.yaml";
 const run = promisify(execFile);
@@ -27,12 +28,16 @@ async function functionsOfAnApply(): Promise<ReadonlySet<string>> {
   const session = new Session();
   session.connect();
   const cluster = await startCluster({ state });
+  const api = new Api(cluster.url, cluster);
   try {
     await session.post("Profiler.enable");
     await session.post("Profiler.startPreciseCoverage", { callCount: true, detailed: false });
     const env = { ...process.env, KUBECONFIG: path.join(state, "kubeconfig") };
+    // the pods can be ready before kubectl begins to watch, so this watch starts at a version before the apply
+    const { resourceVersion } = await cluster.client.resource({ group: "apps", version: "v1", resource: "statefulsets" }).list("");
     await run("kubectl", ["apply", "-f", MANIFEST], { cwd: ROOT, env });
     await run("kubectl", ["rollout", "status", "statefulset/web", "--timeout=20s"], { env });
+    await api.watch(`/apis/apps/v1/statefulsets?watch=true&resourceVersion=${resourceVersion}`, (events) => events.length > 0);
     const dig = ["@127.0.0.1", "-p", String(cluster.dnsPort), "+short", "web-0.nginx.default.svc.cluster.local"];
     await vi.waitFor(async () => expect((await run("dig", dig)).stdout).toMatch(/^10\./));
     const { result } = await session.post("Profiler.takePreciseCoverage");
@@ -45,6 +50,7 @@ async function functionsOfAnApply(): Promise<ReadonlySet<string>> {
       }),
     );
   } finally {
+    api.close();
     session.disconnect();
     await cluster.stop();
     rmSync(state, { recursive: true, force: true });

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ALTERNATIVE_NAMES, writeNames } from "../../kinds/certificates/names.js";
 import { type Certificates, type KeyAndCert, makeCertificates } from "../../server/auth/ca.js";
 import { createWebhookClient, UnusableAddress } from "../../server/webhooks/post.js";
-import { issue } from "../support/pki.js";
+import { authority, issue } from "../support/pki.js";
 
 const YEAR = 365 * 24 * 3600_000;
 const base64 = (...pems: string[]): string => Buffer.from(pems.join("\n")).toString("base64");
@@ -145,6 +145,16 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
     // a bundle may hold the certificate itself, and others
     expect([await ask("", aloneAt, base64(alone.cert)), await ask("", port, base64(good.server.cert))]).toEqual(["yes", "yes"]);
     expect(await ask("", port, base64("some words", other.ca.cert, good.ca.cert))).toBe("yes");
+  });
+
+  it("a certificate may have the name of its authority, as those of Knative do", async () => {
+    const [ca, stranger] = [authority("CN=hook"), authority("CN=hook")];
+    // subjectAltName with the address 127.0.0.1
+    const extensions = [{ type: "2.5.29.17", value: Buffer.from("300687047f000001", "hex") }];
+    const [server, ofClient] = await Promise.all(["server", "client"].map((purpose) => safely(issue("CN=hook", { purposes: [purpose], extensions }, ca))));
+    expect(await ask("", server, base64(ca.cert))).toBe("yes");
+    expect(await ask("", server, base64(stranger.cert))).toContain("certificate signed by unknown authority");
+    expect(await ask("", ofClient, base64(ca.cert))).toContain("incompatible key usage");
   });
 
   it("a bundle without certificates leaves nobody to ask", async () => {

@@ -174,6 +174,18 @@ async function get(process: Process, options: CommandOptions, question: HttpRequ
   return code;
 }
 
+/** The pause doubles up to ten minutes, unless `--retry-delay` sets it. Source: curl's src/tool_operate.c retrycheck. */
+async function getWithRetries(process: Process, options: CommandOptions, question: HttpRequest): Promise<number> {
+  const [tries, delay, seconds] = ["retry", "retry-delay", "retry-max-time"].map((name) => Number(options.value(name) ?? 0));
+  const until = seconds > 0 ? process.now() + seconds * 1000 : Number.POSITIVE_INFINITY;
+  for (let i = 0; ; i++) {
+    const code = await get(process, options, question);
+    const isWorthIt = options.has("retry-all-errors") ? code !== 0 : AGAIN.has(code);
+    if (!isWorthIt || !(i < tries) || process.now() >= until) return code;
+    await process.sleep(1000 * (delay || Math.min(2 ** i, 600)));
+  }
+}
+
 export const curl: Program = async (process) => {
   const options = readCurl(process.args);
   const urls = [...options.values("url"), ...options.rest];
@@ -182,16 +194,8 @@ export const curl: Program = async (process) => {
     return 2;
   }
   let code = 0;
-  const tries = Number(options.value("retry") ?? 0);
   try {
-    for (const url of urls) {
-      const question = await questionOf(process, options, url);
-      for (let i = 0; i <= tries; i++) {
-        code = await get(process, options, question);
-        if (!AGAIN.has(code)) break;
-        if (i < tries) await process.sleep(1000 * 2 ** i);
-      }
-    }
+    for (const url of urls) code = await getWithRetries(process, options, await questionOf(process, options, url));
     return code;
   } catch (error) {
     if (!(error instanceof CurlError)) throw error;

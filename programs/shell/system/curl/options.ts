@@ -8,7 +8,7 @@ const OPTIONS = `
   s,silent,no-progress-meter S,show-error f,fail i,include,show-headers k,insecure I,head L,location v,verbose o,output: O,remote-name w,write-out:
   X,request: d,data,data-ascii: H,header: m,max-time: A,user-agent: u,user: G,get e,referer: b,cookie: c,cookie-jar: T,upload-file: E,cert:
   0,http1.0,http1.1,retry-connrefused #,progress-bar 4,ipv4 g,globoff N,no-buffer --fail-with-body --cacert: --key: --data-raw: --data-binary:
-  --data-urlencode: --json: --connect-timeout: --retry: --url: --interface: 6q
+  --data-urlencode: --json: --connect-timeout: --retry: --retry-delay: --retry-max-time: --retry-all-errors --url: --interface: 6q
 `;
 const DATA = ["d", "data-raw", "data-binary", "data-urlencode"];
 
