@@ -6,6 +6,7 @@ type LoadCommand = () => Promise<Command>;
 const COMMANDS: Readonly<Record<string, LoadCommand>> = {
   up: async () => (await import("./up.js")).upCommand(),
   exec: async () => (await import("./exec.js")).execCommand(),
+  run: async () => (await import("./run/index.js")).runCommand(),
   kubeconfig: async () => (await import("./kubeconfig.js")).kubeconfigCommand(),
   node: async () => (await import("./node.js")).nodeCommand(),
   nodes: async () => (await import("./nodes/index.js")).nodesCommand(),

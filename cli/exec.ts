@@ -47,7 +47,7 @@ async function exec(words: string[], given: ClusterFlags & AuditFlags & DataFlag
   if (flags.exportOnExit) await makeFolder(path.resolve(flags.exportOnExit));
   const audit = await auditLog(flags, warn);
   const { startCluster } = await import("../cluster/index.js");
-  const { keepOnFailure, environment, nodes, pace, images, authorization, clock, from } = flags;
+  const { keepOnFailure, kubernetesVersion, environment, nodes, pace, images, authorization, clock, from } = flags;
   const folder = temporaryFolder(keepOnFailure ? "mockube-kept-" : undefined);
   const kubeconfig = path.join(folder, "kubeconfig");
   let isKept = false;
@@ -56,6 +56,7 @@ async function exec(words: string[], given: ClusterFlags & AuditFlags & DataFlag
     const cluster = await startCluster({
       state,
       kubeconfig,
+      kubernetesVersion,
       environment,
       nodes,
       nodePools: flags.pools,

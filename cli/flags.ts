@@ -5,6 +5,7 @@ import type { ClusterOptions } from "../cluster/index.js";
 import { hostOf } from "../cluster/names.js";
 import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGES, PACES } from "../cluster/options.js";
 import { PODS_MODES, type PodsMode } from "../dns/plugins/kubernetes/answer.js";
+import { findRelease, KUBERNETES_VERSIONS, NEWEST } from "../kinds/releases/index.js";
 import { CliError } from "./errors.js";
 import { addImageFlag, type ImageFlags } from "./images.js";
 
@@ -13,6 +14,7 @@ export const DEFAULT_STATE = path.join(os.homedir(), ".mockube");
 
 /** Flags that say what kind of cluster it is; `up` and `exec` share them. */
 export interface ClusterFlags extends ImageFlags {
+  readonly kubernetesVersion?: string;
   readonly environment: NonNullable<ClusterOptions["environment"]>;
   readonly nodes: number;
   readonly nodePools?: string;
@@ -61,8 +63,18 @@ export function host(text: string): string {
 /** A host, for a flag that can be repeated. */
 export const hosts = (text: string, before: readonly string[] = []): readonly string[] => [...before, host(text)];
 
+export const kubernetesVersionOption = (): Option =>
+  new Option("--kubernetes-version <version>", `the version of Kubernetes, from ${KUBERNETES_VERSIONS[0]} to ${NEWEST.version} (the default)`).argParser(
+    (text) => {
+      const release = findRelease(text);
+      if (!release) throw new InvalidArgumentError(`mockube has the versions ${KUBERNETES_VERSIONS.join(", ")}.`);
+      return release.version;
+    },
+  );
+
 export function addClusterFlags(command: Command, pace: string): Command {
   return addImageFlag(command)
+    .addOption(kubernetesVersionOption())
     .addOption(
       new Option("--environment <name>", "whose storage classes, drivers and load balancers the cluster has").choices([...ENVIRONMENTS]).default("eks"),
     )

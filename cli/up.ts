@@ -6,6 +6,7 @@ import type { ServiceAccountOptions } from "../cluster/serviceaccounts.js";
 import { parseAllFacts } from "../kinds/schema/index.js";
 import { readTokenFile } from "../server/auth/tokenfile.js";
 import { StorageError, sqliteName } from "../storage/index.js";
+import { versionFor } from "../cluster/versionfile.js";
 import { admissionSettings } from "./admission.js";
 import { type AuditFlags, addAuditFlags, auditLog } from "./audit.js";
 import { missingClassesIn } from "./data/classes.js";
@@ -148,6 +149,7 @@ async function up(given: UpFlags, command: Command): Promise<void> {
       publishNodePorts: flags.publishNodeports && warn,
       publishIngress: ingressOf(flags),
       dns: { ...dnsSettings(flags), print: (level, line) => tell(`[${level.toUpperCase()}] ${line}`) },
+      kubernetesVersion: flags.kubernetesVersion,
       environment: flags.environment,
       nodes: flags.nodes,
       nodePools: flags.pools,
@@ -186,7 +188,8 @@ async function up(given: UpFlags, command: Command): Promise<void> {
       await cluster.stop();
       throw error;
     });
-  progress.done(`mockube is ready (Kubernetes 1.36, ${((performance.now() - started) / 1000).toFixed(2)} s)`);
+  const version = versionFor(flags.memory ? undefined : flags.state, flags.kubernetesVersion);
+  progress.done(`mockube is ready (Kubernetes ${version}, ${((performance.now() - started) / 1000).toFixed(2)} s)`);
   print(...(await summary(cluster, flags, page)));
   warn(...notices);
   warn(...(await ignoredByOld(command, cluster, flags)));

@@ -1,5 +1,7 @@
 import { isConvertedOutside, storageKey, storagePrefix, type Kind } from "../kinds/kind.js";
 import type { KubeObject } from "../kinds/object.js";
+import { KINDS } from "../kinds/registry.js";
+import { serves } from "../kinds/releases/index.js";
 import { readWrittenObject, isReadable, objectOf } from "../server/pipeline/objects.js";
 import type { Services } from "../server/pipeline/types.js";
 import type { KeyValue, StoreEvent, Watcher } from "../storage/store.js";
@@ -28,7 +30,8 @@ export function createInformers(services: Services): Informers {
       const id = idOf(ref);
       let informer = made.get(id);
       if (!informer) {
-        const kind = services.kinds.find(ref.group, ref.version, ref.resource);
+        // a controller can follow a kind that the cluster's version of Kubernetes does not serve yet: no object ever comes
+        const kind = services.kinds.find(ref.group, ref.version, ref.resource) ?? KINDS.find((one) => idOf(one) === id && !serves(services.kinds.release, one));
         if (!kind) throw new Error(`no informer for ${id}: not served`);
         informer = new StoreInformer(services, kind);
         made.set(id, informer);

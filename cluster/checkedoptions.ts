@@ -7,6 +7,7 @@ import { PODS_MODES } from "../dns/plugins/kubernetes/answer.js";
 import type { PodSecuritySettings } from "../kinds/podsecurity/settings.js";
 import { MODES } from "../kinds/podsecurity/standards.js";
 import { didYouMean } from "../kinds/nearest.js";
+import { findRelease, KUBERNETES_VERSIONS } from "../kinds/releases/index.js";
 import { FORMATS } from "../server/audit/event.js";
 import { PLUGINS, withoutEffect } from "../server/pipeline/admission/switches.js";
 import type { AuditSettings } from "./audit.js";
@@ -101,6 +102,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   fromSnapshot: file,
   publishNodePorts: { is: "true, false or a function that hears warnings", fits: (value) => typeof value === "boolean" || typeof value === "function" },
   dns: { ...within(DNS), ran: nothing },
+  kubernetesVersion: { is: joinWithOr(quoted(KUBERNETES_VERSIONS)), fits: (value) => typeof value === "string" && findRelease(value) !== undefined },
   environment: oneOf(ENVIRONMENTS),
   nodes: { is: "a whole number", fits: isWhole, ran: nothing },
   nodePools: {

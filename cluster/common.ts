@@ -2,6 +2,7 @@
 import { silentLog } from "../controllers/runtime/context.js";
 import type { Log } from "../controllers/runtime/types.js";
 import type { Environment } from "../controllers/volume/index.js";
+import { type Release, releaseOf } from "../kinds/releases/index.js";
 import type { Certificates, KeyAndCert } from "../server/auth/ca.js";
 import type { Authorities } from "../server/auth/clientcertificates.js";
 import { createEntrance, type TlsEntrance } from "../server/http/entrance.js";
@@ -24,6 +25,7 @@ import { programsOf } from "./services.js";
 interface ClusterSettings {
   readonly options: ClusterOptions;
   readonly log: Log;
+  readonly release: Release;
   readonly environment: Environment;
   /** The address at which the API server listens. */
   readonly host: string;
@@ -62,6 +64,7 @@ export function settingsOf(options: ClusterOptions): ClusterSettings {
   return {
     options,
     log: options.log ?? silentLog,
+    release: releaseOf(options.kubernetesVersion),
     environment: options.environment ?? "eks",
     host,
     names: serverNames(host, [...(options.san ?? []), serviceAddress(ranges.clusterIPs, 1), API_ADDRESS]),

@@ -47,6 +47,7 @@ import { type ManualTime, manualTime } from "./time.js";
 import { createTurns, type InTurn } from "../client/turns.js";
 import { createUndo, type ShutdownStack } from "./undo.js";
 import { type Credential, createCredential, type UserOptions } from "./users.js";
+import { createWaits } from "./waits.js";
 import { type Why, whyOf } from "./why.js";
 
 /** What a copy starts with. */
@@ -61,6 +62,8 @@ interface ControlPlaneState {
   readonly seed: number;
   /** Starts the components that act on objects, if they have not started; resolves when they have. */
   wake?(): Promise<void>;
+  /** The components start late because the cluster is large. Such a cluster may never be idle. */
+  readonly isLate?: boolean;
   /** Resolves when a new server is ready; Events wait for that. */
   readonly begun?: Promise<void>;
   readonly audit?: Trail;
@@ -131,9 +134,6 @@ const [SELF, AGENT] = ["system:apiserver", "kube-apiserver"];
 /** A user who has repaired what a controller failed at should not wait for minutes. Moved clocks keep client-go's back-off, because they skip it. */
 const BRISK_RETRY_MS = 1000;
 
-/** How long a connection to a fork's pods waits at most for the fork to start. */
-const PATIENCE_MS = 2000;
-
 export const isManual = (clock: Clock): clock is ManualClock => "advance" in clock;
 
 /**
@@ -187,6 +187,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
     uid: () => uuidFrom(random),
     authenticator: authenticatorOf(common, own, tokens, dated.now),
     tokens,
+    kubernetesVersion: common.release.version,
     authorization: options.authorization,
     admission: options.admission,
     webhooks: { programs: common.programs, strict: options.webhooks === "strict", isClosed: options.outside === false, pods: () => pods?.serving },
@@ -201,17 +202,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
   undo.add(() => server.stop());
   const { services } = server;
   const activity = createActivity(wake);
-  // a user who asks what controllers know, or looks into a pod, first waits until a sleeping fork has started
-  let rested: Promise<void> | undefined;
-  const awake = (): Promise<void> => (rested ??= own.wake ? wake().then(() => activity.idle()) : Promise.resolve());
-  // this does not wait until the controllers are idle, because one of them may be waiting for this webhook
-  let isCalm = own.wake === undefined;
-  const calm = async (): Promise<void> => {
-    if (isCalm) return;
-    await Promise.race([wake(), new Promise<void>((resolve) => systemClock.setTimeout(resolve, PATIENCE_MS))]);
-    await new Promise<void>((resolve) => activity.defer(resolve, PATIENCE_MS));
-    isCalm = true;
-  };
+  const { awake, calm } = createWaits(own, activity, (uid) => pods?.kubelet.inside.knows(uid) !== false);
   const time = isManual(clock) ? manualTime(clock, activity, { onMoved: own.onMoved, follow: (onChange) => followChanges(store, onChange) }) : undefined;
   const audience = new Audience();
   if (own.audit) audience.join(own.audit);
@@ -232,7 +223,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
     ...{ kinds: services.kinds, client, journal, now: () => clock.now(), still: time !== undefined && !isSkipping(clock) },
     refused: async (service) => (pods ? refusedPorts(informers, pods.serving.connect, service) : []),
   });
-  const pods = !runs("kubelet")
+  const pods: Pods | undefined = !runs("kubelet")
     ? undefined
     : createPods({
         clock,
@@ -241,6 +232,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
         awake,
         calm,
         folder,
+        release: common.release,
         clusterIPs: ranges.clusterIPs,
         dns: () => plane.dns,
         api: () => plane.door,

@@ -2,7 +2,7 @@ import { readdirSync, rmdirSync, rmSync } from "node:fs";
 import path from "node:path";
 
 /** All files and folders that a cluster makes in its state folder, apart from the store. */
-const OWN = ["clock", "credentials.json", "etcd", "kubeconfig", "logs", "nodes", "pods", "snapshots", "volumes"];
+const OWN = ["clock", "credentials.json", "etcd", "kubeconfig", "kubernetes-version", "logs", "nodes", "pods", "snapshots", "volumes"];
 const STORE = ["store.db", "store.db-wal", "store.db-shm", "store.db-journal", "store.db-reserve"];
 
 /**

@@ -62,6 +62,11 @@ export interface ClusterOptions extends ServiceAccountOptions {
    * warning. Forks do not open them, because their Services have the same port numbers.
    */
   readonly publishNodePorts?: boolean | ((warning: string) => void);
+  /**
+   * The version of Kubernetes that the cluster is, from "1.33" to "1.36" (the default). It decides about `/version`, the kinds and fields that are served, and
+   * rules that have changed. A state folder keeps its version, until this option names a newer one.
+   */
+  readonly kubernetesVersion?: string;
   /** The settings of DNS. */
   readonly dns?: DnsSettings;
   /** The environment whose StorageClasses, CSI drivers and load balancers the cluster has; default eks. */

@@ -10,7 +10,8 @@ import { RCODE } from "../dns/wire/records.js";
 import { createKubelet, type Kubelet, type KubeletOptions } from "../kubelet/index.js";
 import { heldImage } from "../kubelet/identity.js";
 import { createFolders, type Folders } from "../kubelet/inside/folders.js";
-import type { KubeletEnvironment } from "../kubelet/inside/types.js";
+import { emptyDirFolder } from "../kubelet/inside/recipe/folders.js";
+import type { InsideOptions, KubeletEnvironment } from "../kubelet/inside/types.js";
 import { type ContainerLogs, createLogs } from "../kubelet/logs/index.js";
 import { createServing } from "../kubelet/serving.js";
 import { TerminationCounts } from "../kubelet/statusmanager/terminations.js";
@@ -61,6 +62,7 @@ interface ClusterPodsOptions extends Omit<KubeletOptions, "inside"> {
   isElsewhere?(of: "pod" | "node", name: string): boolean;
 }
 
+type FindStandIn = NonNullable<InsideOptions["standInFor"]>;
 type IsElsewhere = NonNullable<ClusterPodsOptions["isElsewhere"]>;
 
 export interface Pods {
@@ -70,6 +72,8 @@ export interface Pods {
   server(node: string): KubeletServer;
   /** Opens a UDP port in the cluster's network, for a client outside of it. */
   bind(hear: (message: Uint8Array) => void): Datagrams;
+  /** Lets `find` choose the programs of containers that start from now on, until the returned function is called. */
+  standIn(find: FindStandIn): () => void;
   stop(): void;
 }
 
@@ -154,7 +158,13 @@ export function createPods({
   const isPrepared = hasTokens && ((pod: Pod, wake: () => void): boolean => !pod.spec.containers.some(begins) || hasTokens(pod, wake));
   const place = { isPrepared, folders: keptFolders(createFolders(folder), isElsewhere), dns: { address: nameServer, domain: DEFAULT_COREFILE.domain }, token };
   const terminations = new TerminationCounts();
-  const kubelet: Kubelet = createKubelet({ ...options, clusterIPs, terminations, inside: { containers, logs, place } });
+  const standIns = new Set<FindStandIn>();
+  const standInFor: FindStandIn = (pod, container) => [...standIns].map((find) => find(pod, container)).find(Boolean);
+  const standIn = (find: FindStandIn): (() => void) => {
+    standIns.add(find);
+    return () => void standIns.delete(find);
+  };
+  const kubelet: Kubelet = createKubelet({ ...options, clusterIPs, terminations, inside: { containers, logs, place, standInFor } });
   const serving = createServing({
     inside: { ...kubelet.inside, container: (uid, name) => awake(uid).then(() => kubelet.inside.container(uid, name)) },
     logs,
@@ -174,6 +184,7 @@ export function createPods({
       dns: place.dns,
       log: serving.logs,
       logFile: logs.file,
+      disk: { emptyDir: (pod, name) => containers.used(emptyDirFolder(place, pod, name)), layer: kubelet.inside.written, log: logs.size },
       usedBy: (volume) => containers.used(place.folders.path("volume", volume)),
     },
   );
@@ -181,5 +192,5 @@ export function createPods({
     network.stop();
     logs.stop();
   };
-  return { kubelet, serving: running, server: kubelets.of, bind: (hear) => containers.bind(API_ADDRESS, hear), stop };
+  return { kubelet, serving: running, server: kubelets.of, bind: (hear) => containers.bind(API_ADDRESS, hear), standIn, stop };
 }

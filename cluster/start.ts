@@ -27,13 +27,15 @@ import type { ClusterOptions } from "./options.js";
 import { skippingClock } from "./skipping/clock.js";
 import { removeFolder, temporaryFolder } from "./temporary/index.js";
 import { createUndo, type ShutdownStack } from "./undo.js";
+import { keepVersion, versionFor } from "./versionfile.js";
 
 /**
  * Starts a cluster: store → server → controllers and kubelet → DNS; ready when this resolves. Errors: StorageError, or the operating system's for ports and
  * folders.
  */
 export async function startCluster(given: ClusterOptions = {}): Promise<Cluster> {
-  const options = checkedOptions(given);
+  const checked = checkedOptions(given);
+  const options = { ...checked, kubernetesVersion: versionFor(checked.state, checked.kubernetesVersion) };
   const progress = options.onProgress ?? (() => {});
   const settings = settingsOf(options);
   const { log, environment, ranges } = settings;
@@ -54,6 +56,7 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
     const store = openStore({ file, fsync: options.fsync, seldomRead: storagePrefix(event), onNotice });
     undo.add(() => store.close());
     if (store.count("") === 0) cleanUp = leftovers;
+    if (folder) keepVersion(folder, options.kubernetesVersion);
     if (options.fromSnapshot !== undefined) {
       const { restoreSnapshot } = await import("./etcd/restore.js");
       await restoreSnapshot(store, options.fromSnapshot);
@@ -78,6 +81,7 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
       {
         begun,
         wake: late?.started,
+        isLate: late !== undefined,
         store,
         clock,
         onMoved: kept?.write,

@@ -1,6 +1,7 @@
 import { type ApiGroup, compareVersions, groupsOf } from "./groups.js";
 import { type Kind, storedKind } from "./kind.js";
 import { KINDS } from "./registry.js";
+import { NEWEST, type Release, serves } from "./releases/index.js";
 
 /** The kinds that one change adds and removes: a kind whose definition changed is removed, and added as another object. */
 export interface KindChange {
@@ -28,11 +29,15 @@ export class KindCatalogue {
   #lists: Lists | undefined;
   #groups: ServedGroups | undefined;
 
-  constructor(kinds?: readonly Kind[]) {
-    if (kinds) {
+  /** `kinds`: by default the built-in ones that the release serves. */
+  constructor(
+    kinds?: readonly Kind[],
+    readonly release: Release = NEWEST,
+  ) {
+    if (kinds || release !== NEWEST) {
       this.#resources = new Map();
       this.#types = new Map();
-      this.#add(kinds);
+      this.#add(kinds ?? KINDS.filter((kind) => serves(release, kind)));
       return;
     }
     KindCatalogue.#first ??= new KindCatalogue(KINDS);

@@ -1,5 +1,6 @@
 import type { FieldError } from "../apimachinery/field.js";
 import type { KubeObject } from "./object.js";
+import type { Release } from "./releases/index.js";
 import type { KindSchema } from "./schema/schema.js";
 
 /** Verbs that a resource can serve, as discovery spells them. */
@@ -38,6 +39,8 @@ export interface PrepareContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
   readonly user: string;
+  /** The cluster's version of Kubernetes, on creates only. Absent: the newest. */
+  readonly release?: Release;
   /** Further data about the user, on creates only. */
   readonly uid?: string;
   readonly groups?: readonly string[];

@@ -1,5 +1,6 @@
 import type { Node } from "../controllers/runtime/api.js";
 import type { Controller } from "../controllers/runtime/types.js";
+import { lacks, NEWEST, type Release } from "../kinds/releases/index.js";
 import type { Behaviour, ImageChoice } from "./behaviour.js";
 import type { ContainerAccess } from "./inside/types.js";
 import { type NodePodsOptions, runPods } from "./kubelet.js";
@@ -19,8 +20,8 @@ export interface KubeletOptions {
   readonly pace?: Pace;
   /** The addresses of Services in CIDR form, which no pod gets. */
   readonly clusterIPs?: string;
-  /** The version in nodeInfo.kubeletVersion. */
-  readonly version?: string;
+  /** The version of Kubernetes; by default the newest. */
+  readonly release?: Release;
   readonly behaviour?: Behaviour;
   /** Which images exist; `known` by default. */
   readonly images?: ImageChoice;
@@ -61,16 +62,18 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
     name: "kubelet",
     inside: {
       container: async (uid, name) => inside?.container(uid, name),
+      knows: (uid) => inside?.knows(uid) ?? false,
+      written: (uid, name) => inside?.written(uid, name) ?? 0,
       podAt: (address) => inside?.podAt(address),
       wakeAddress: async (address) => (await inside?.wakeAddress(address)) ?? false,
     },
     start(ctx) {
       const network = createNetwork(options.clusterIPs);
       const { behaviour } = options;
-      const { version = "v1.36.3", leaseRenewMs = 10_000, reach } = options;
-      const nodes = runNodes(ctx, { network, version, leaseRenewMs, reach });
+      const { release = NEWEST, leaseRenewMs = 10_000, reach } = options;
+      const nodes = runNodes(ctx, { network, release, leaseRenewMs, reach });
       const pressure = runPressure(ctx);
-      const gpus = runGPUDriver(ctx);
+      const gpus = lacks(release, "DynamicResourceAllocation") ? undefined : runGPUDriver(ctx);
       const pods = runPods(ctx, {
         evicts: pressure.evicts,
         network,
@@ -86,7 +89,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
           inside = undefined;
           pods.stop();
           pressure.stop();
-          gpus.stop();
+          gpus?.stop();
           nodes.stop();
         },
       };

@@ -4,7 +4,7 @@ import type { CapabilityChanges } from "./files/capabilities.js";
 import type { ByteSink } from "./kernel/descriptor.js";
 import type { Signal } from "./kernel/signals.js";
 import type { Connected } from "./kernel/wires.js";
-import type { Datagrams } from "./program.js";
+import type { Datagrams, Program } from "./program.js";
 
 export type { Datagrams } from "./program.js";
 export type { ByteSink as Sink } from "./kernel/descriptor.js";
@@ -92,7 +92,11 @@ export interface ContainerGPU {
   readonly memoryMiB: number;
 }
 
+/** Makes the program that runs in a container in place of its image's. */
+export type StandIn = (config: ContainerConfig) => Program;
+
 export interface ContainerConfig {
+  readonly standIn?: StandIn | undefined;
   /** The full name, as the runtime asks a registry for it: `docker.io/library/nginx:1.27`. */
   readonly image: string;
   /** Replaces the image's entry point. */
@@ -112,6 +116,8 @@ export interface ContainerConfig {
   /** The container's ports, when other pods have the same address. */
   readonly ports?: readonly number[];
   readonly mounts: readonly Mount[];
+  /** Folders that a simulated init container may have put programs into. A command that needs one of those is simulated, too. */
+  readonly foreign?: readonly string[] | undefined;
   readonly isRootReadOnly?: boolean;
   readonly isPrivileged?: boolean;
   /** A seccomp profile filters its system calls. */
@@ -211,6 +217,8 @@ export interface Where {
   mounts?(): readonly Mount[];
   /** The mount paths of the volumes, where they are known. */
   readonly places?: readonly { readonly mountPath: string }[] | undefined;
+  /** See `ContainerConfig.foreign`. */
+  readonly foreign?: readonly string[] | undefined;
   /** For a container that may not write everywhere, so that its server can fail. */
   readonly restriction?: WriteRestriction | undefined;
 }

@@ -152,6 +152,11 @@ export interface NetworkStack {
   /** Accepts connections until the returned function is called. `others`: all ports of the pod without another listener. Error: SystemError EADDRINUSE. */
   listen(port: number | "others", accept: (connection: Duplex) => void): () => void;
   /**
+   * For a program outside of this process: `find` is asked for each connection to a port without a listener, until the returned function is called. It returns
+   * what accepts the connection, or undefined if that program does not listen there.
+   */
+  relay(find: (port: number) => Promise<((connection: Duplex) => void) | undefined>): () => void;
+  /**
    * Errors: SystemError ECONNREFUSED, EHOSTUNREACH; ETIMEDOUT when there is never an answer. This error also comes at once; `dial` in
    * `shell/system/connection.ts` waits as a real program does.
    */

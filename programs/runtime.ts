@@ -47,9 +47,9 @@ export function createContainers({ time, state, ask, serveNames, work = nobody, 
   const machine = laptop && laptopImage(laptop);
   const imageOf = (name: string): Image => machine ?? own?.(name) ?? ourImageOf(name);
   return {
-    natureOf(name, command, args, { isExecuted, mounts, places, restriction } = {}) {
+    natureOf(name, command, args, { isExecuted, mounts, places, restriction, foreign } = {}) {
       const image = imageOf(name);
-      const nature = readNature(image, command, args, mounts && ((path) => textIn(mounts(), path)));
+      const nature = readNature(image, command, args, mounts && ((path) => textIn(mounts(), path)), foreign);
       const { settings, main } = image;
       if (nature === "waits" && settings && places?.some(({ mountPath }) => `${mountPath}/`.startsWith(`${settings}/`))) return "acts";
       if (nature === "waits" && image.writes && restriction && !mayWrite(image, restriction)) return "acts";

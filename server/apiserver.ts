@@ -2,6 +2,7 @@ import type { Socket } from "node:net";
 import { KindCatalogue } from "../kinds/catalogue.js";
 import { METRICS_API } from "../kinds/metrics/index.js";
 import type { KubeObject } from "../kinds/object.js";
+import { type KubernetesVersion, releaseOf } from "../kinds/releases/index.js";
 import type { Store } from "../storage/store.js";
 import type { Identity } from "./aggregation/backends.js";
 import { Aggregator } from "./aggregation/index.js";
@@ -26,7 +27,7 @@ import { serveMetrics } from "./resourcemetrics/serving.js";
 import { chainOf, pluginsWith } from "./pipeline/admission/chain.js";
 import { mutatingPolicies } from "./pipeline/admission/policies/mutating.js";
 import { validatingPolicies } from "./pipeline/admission/policies/validating.js";
-import { type AdmissionSettings, selectPlugins } from "./pipeline/admission/switches.js";
+import { type AdmissionSettings, pluginsIn, selectPlugins } from "./pipeline/admission/switches.js";
 import { mutatingWebhooks } from "./pipeline/admission/webhooks/mutating.js";
 import { validatingWebhooks } from "./pipeline/admission/webhooks/validating.js";
 import { type ExpiryClock, startEventExpiry } from "./pipeline/expiry.js";
@@ -49,6 +50,8 @@ interface ApiServerOptions {
   readonly authenticator: Authenticator;
   /** Makes tokens for service accounts; without it, requests for tokens are refused. */
   readonly tokens?: Granting & Partial<ServiceAccountTokens>;
+  /** Default: the newest. */
+  readonly kubernetesVersion?: KubernetesVersion;
   readonly authorization?: "RBAC" | "AlwaysAllow";
   readonly ranges?: ServiceRanges;
   readonly admission?: AdmissionSettings;
@@ -100,7 +103,7 @@ export interface ApiServer {
 export function createApiServer(options: ApiServerOptions): ApiServer {
   const { store, clock, authenticator, controllers = true, onError = () => {} } = options;
   const webhooks = options.webhookClient ?? createWebhookClient(findServices(store, options.webhooks), options.webhooks?.isClosed);
-  const kinds = new KindCatalogue();
+  const kinds = new KindCatalogue(undefined, releaseOf(options.kubernetesVersion));
   const counts = new ServerCounts(kinds, store);
   const admissionCounts = options.admissionCounts ?? counts.admission;
   const asking = { client: webhooks, uid: options.uid, counts: admissionCounts };
@@ -109,7 +112,7 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     store,
     late: options.late,
     kinds,
-    admission: chainOf(selectPlugins(pluginsWith(configured, options.admission), options.admission), admissionCounts),
+    admission: chainOf(selectPlugins(pluginsIn(kinds.release, pluginsWith(configured, options.admission)), options.admission), admissionCounts),
     resources: resourceHooks({ ranges: options.ranges, controllers, tokens: options.tokens, usage: options.usage }),
     authorizer: withPrivileged(options.authorization === "AlwaysAllow" ? ALWAYS_ALLOW : rbacAuthorizer(store)),
     authenticateToken: (token, audiences) => authenticator.token(token, audiences),
@@ -120,12 +123,12 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
       return replicas;
     },
   };
-  const { authorization, ranges, admission, tokens } = options;
+  const { kubernetesVersion, authorization, ranges, admission, tokens } = options;
   const known = tokens && { audiences: tokens.audiences };
   const replicas = options.replica
     ? new ReplicaPool({
         ...{ services, webhooks, tokens, admission: counts.admission, script: options.replica },
-        settings: { authorization, ranges, admission, controllers, tokens: known },
+        settings: { kubernetesVersion, authorization, ranges, admission, controllers, tokens: known },
       })
     : undefined;
   const aggregator = new Aggregator({ store, reach: options.webhooks, identity: options.frontProxy, own: options.usage && METRICS_API });

@@ -5,6 +5,7 @@
 import { request } from "node:http";
 import type { Socket } from "node:net";
 import path from "node:path";
+import { releaseOf } from "../../kinds/releases/index.js";
 import { print, tell } from "../print.js";
 import { ArgumentError, type EnvtestFlags, listOf, readArguments, textOf } from "./arguments.js";
 import { PROTOCOL } from "./etcd.js";
@@ -12,7 +13,9 @@ import { klogError } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
 import { isOrphan, whenOrphaned } from "./parent.js";
 import { servingCertificates } from "./servingcerts.js";
-import { hear, type EnvtestMessage, say } from "./wire.js";
+import { hear, type EnvtestMessage, say, VERSION_VARIABLE } from "./wire.js";
+
+const kubernetesVersion = (): string | undefined => process.env[VERSION_VARIABLE] || undefined;
 
 /** Ends the process when the server has ended, with its exit code. */
 export async function runApiServer(words: readonly string[]): Promise<void> {
@@ -23,7 +26,7 @@ export async function runApiServer(words: readonly string[]): Promise<void> {
     if (!(error instanceof ArgumentError)) throw error;
     return end(`Error: ${error.message}`);
   }
-  if (given.has("version")) return void print("Kubernetes v1.36.3");
+  if (given.has("version")) return void print(`Kubernetes ${releaseOf(kubernetesVersion()).gitVersion}`);
   const etcd = listOf(given, "etcd-servers")?.[0];
   if (!etcd) return end(klogError("--etcd-servers must be specified"));
   const certDir = textOf(given, "cert-dir");
@@ -84,5 +87,5 @@ function stand(connection: Socket, words: readonly string[], folders: string[]):
     if (ready && !told && code === undefined) setInterval(() => {}, 60_000);
     else process.exit(code ?? 1);
   });
-  say(connection, { words, cwd: process.cwd(), controllers: process.env.MOCKUBE_CONTROLLERS });
+  say(connection, { words, cwd: process.cwd(), controllers: process.env.MOCKUBE_CONTROLLERS, kubernetesVersion: kubernetesVersion() });
 }

@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { Command } from "commander";
 import { sqliteName } from "../../storage/index.js";
 import { CliError } from "../errors.js";
+import { kubernetesVersionOption } from "../flags.js";
 import { makeFolder } from "../folder.js";
 import { print, warn } from "../print.js";
 import { isOurs, kubectlScript, serverScript } from "./scripts.js";
@@ -13,6 +14,7 @@ export function envtestAssetsCommand(): Command {
   return new Command("envtest-assets")
     .description("make a folder for KUBEBUILDER_ASSETS, so that operators' test suites run on mockube")
     .argument("<dir>", "the folder; it gets kube-apiserver, etcd and kubectl")
+    .addOption(kubernetesVersionOption())
     .addHelpText(
       "after",
       `
@@ -28,7 +30,7 @@ Examples:
 
 const PROGRAMS = ["kube-apiserver", "etcd", "kubectl"];
 
-async function assets(dir: string): Promise<void> {
+async function assets(dir: string, { kubernetesVersion }: { readonly kubernetesVersion?: string }): Promise<void> {
   const folder = path.resolve(dir);
   await makeFolder(folder);
   // real programs, such as those that setup-envtest downloads
@@ -39,7 +41,7 @@ async function assets(dir: string): Promise<void> {
   if (!kubectl) warn("there is no kubectl on the PATH: suites that call it will fail");
   tellOfSqlite();
   await Promise.all([
-    writeProgram(folder, "kube-apiserver", serverScript("kube-apiserver", place)),
+    writeProgram(folder, "kube-apiserver", serverScript("kube-apiserver", place, kubernetesVersion)),
     writeProgram(folder, "etcd", serverScript("etcd", place)),
     writeProgram(folder, "kubectl", kubectlScript(kubectl)),
   ]);

@@ -61,7 +61,7 @@ function refuse(connection: Socket, why: string): void {
 }
 
 /** One API server, until the connection ends. */
-async function run(connection: Socket, { words, cwd, controllers }: EnvtestStart, dataDir: string, folders: Set<string>): Promise<void> {
+async function run(connection: Socket, { words, cwd, controllers, kubernetesVersion }: EnvtestStart, dataDir: string, folders: Set<string>): Promise<void> {
   const gone = once(connection, "end");
   let cluster: Cluster;
   let audit: AuditLog | undefined;
@@ -82,6 +82,7 @@ async function run(connection: Socket, { words, cwd, controllers }: EnvtestStart
       dnsPort: false,
       webhooks: "strict",
       controllers: wanted,
+      kubernetesVersion,
       log,
       audit: audit?.settings,
       ...(await optionsOf(given, cwd)),

@@ -2,6 +2,7 @@
 import { FLAGS } from "../../server/http/flags.js";
 import { quote } from "../shell.js";
 import { PARENT } from "./parent.js";
+import { VERSION_VARIABLE } from "./wire.js";
 
 /** The paths of Node and mockube when the scripts were written. */
 interface ScriptPaths {
@@ -15,7 +16,7 @@ const HEAD = `#!/bin/sh\n# ${BY}\n`;
 
 const HELP: Readonly<Record<"kube-apiserver" | "etcd", string>> = {
   "kube-apiserver": `The API server of mockube, as controller-runtime's envtest starts it. It takes the flags of
-kube-apiserver 1.36; those that say how something is done inside of kube-apiserver have no effect.
+kube-apiserver; those that say how something is done inside of kube-apiserver have no effect.
 
 Usage:
   kube-apiserver [flags]
@@ -55,7 +56,8 @@ echo "${name}: mockube is no longer at $main, and not on the PATH: run \\\`mocku
 exit 127
 `;
 
-export const serverScript = (name: "kube-apiserver" | "etcd", place: ScriptPaths): string => `${HEAD}
+/** `version`: that of Kubernetes; by default the newest one that mockube has when the script runs. */
+export const serverScript = (name: "kube-apiserver" | "etcd", place: ScriptPaths, version = ""): string => `${HEAD}
 ${ASKS_FOR_HELP}
     cat << 'END_OF_HELP'
 ${HELP[name]}END_OF_HELP
@@ -63,6 +65,7 @@ ${HELP[name]}END_OF_HELP
     ;;
   esac
 done
+export ${VERSION_VARIABLE}=${quote(version)}
 ${run(name, place)}`;
 
 /**

@@ -8,6 +8,7 @@ export interface EnvtestStart {
   readonly cwd: string;
   /** The value of MOCKUBE_CONTROLLERS. */
   readonly controllers?: string;
+  readonly kubernetesVersion?: string;
 }
 
 export type EnvtestMessage =
@@ -32,3 +33,6 @@ export function hear(connection: Socket, heard: (line: EnvtestStart | EnvtestMes
     for (const line of lines) heard(JSON.parse(line));
   });
 }
+
+/** The variable in which the script of `kube-apiserver` names its version of Kubernetes. */
+export const VERSION_VARIABLE = "MOCKUBE_ENVTEST_VERSION";

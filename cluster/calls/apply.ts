@@ -7,6 +7,7 @@ import { badRequest } from "../../server/errors.js";
 import { inOrder, isDefinition } from "../data/order.js";
 import type { ManifestObject } from "../data/read.js";
 import { checkCall } from "../rules.js";
+import { knownIn } from "../../kinds/releases/rules.js";
 import { isText, manifestsIn } from "./manifests.js";
 import { withNearest } from "./misspelt.js";
 import { didYouMean } from "../../kinds/nearest.js";
@@ -42,10 +43,10 @@ function kindFor({ kinds }: CallContext, { apiVersion = "", kind = "" }: KubeObj
 }
 
 /** The mistakes that strict decoding finds. Source: the text of a create with fieldValidation=Strict. */
-function faultOf(kind: Kind, object: KubeObject): string | undefined {
+function faultOf({ kinds }: CallContext, kind: Kind, object: KubeObject): string | undefined {
   const handled = (why: string): string => `${kind.kind} in version ${JSON.stringify(kind.version)} cannot be handled as a ${kind.kind}: ${why}`;
   try {
-    const { strictErrors } = decodeValue(kind.schema, object);
+    const strictErrors = [...decodeValue(kind.schema, object).strictErrors, ...knownIn(kinds.release, kind.schema, object).strictErrors];
     return strictErrors.length > 0 ? handled(`strict decoding error: ${strictErrors.map((one) => withNearest(kind.schema, one)).join(", ")}`) : undefined;
   } catch (error) {
     if (error instanceof DecodeError) return handled(error.message);
@@ -60,7 +61,7 @@ function check(parts: CallContext, found: readonly ManifestObject[]): void {
   const faults = found.flatMap(({ object, source }) => {
     if (isDefined(object)) return [];
     try {
-      const fault = faultOf(kindFor(parts, object), object);
+      const fault = faultOf(parts, kindFor(parts, object), object);
       return fault === undefined ? [] : [`${source}: ${fault}`];
     } catch (error) {
       if (error instanceof ApiError) return [`${source}: ${error.message}`];
@@ -72,7 +73,7 @@ function check(parts: CallContext, found: readonly ManifestObject[]): void {
 
 async function applyOne(parts: CallContext, object: KubeObject, inNamespace: string): Promise<AnyObject> {
   const kind = kindFor(parts, object);
-  const fault = faultOf(kind, object);
+  const fault = faultOf(parts, kind, object);
   if (fault !== undefined) throw badRequest(fault);
   const metadata = Object.fromEntries(Object.entries(object.metadata).filter(([field]) => !OF_SERVER.includes(field)));
   const namespace = kind.namespaced ? (object.metadata.namespace ?? inNamespace) : "";

@@ -2,6 +2,7 @@
 import type { ControlRoutes } from "../../server/http/control.js";
 import { callsOf } from "../calls/index.js";
 import type { ControlPlane } from "../controlplane.js";
+import { runRoutes } from "../run/index.js";
 import { trackCalls } from "../skipping/heard.js";
 import { snapshotsOf } from "../snapshots/index.js";
 import { clockRoutes } from "./clock.js";
@@ -20,8 +21,9 @@ import { whyRoutes } from "./why.js";
 export const controlOf = (plane: ControlPlane): ControlRoutes => (plane.control ??= make(plane));
 
 function make(plane: ControlPlane): ControlRoutes {
-  const { clock, audience, common, wake } = plane;
-  const { apply, wait } = trackCalls(clock, callsOf(plane));
+  const { clock, audience, common, wake, isLate } = plane;
+  const calls = callsOf(plane);
+  const { apply, wait } = trackCalls(clock, calls);
   return {
     ...forkRoutes(plane),
     ...snapshotRoutes(snapshotsOf(plane)),
@@ -34,7 +36,8 @@ function make(plane: ControlPlane): ControlRoutes {
     ...requestRoutes(audience, () => clock.now(), plane.server.services.kinds),
     ...userRoutes(plane.user),
     ...dnsRoutes(plane),
+    ...runRoutes(plane, calls.get),
     // the page shows the first cluster, not its forks
-    ...pageRoutes(wake ? undefined : common.options.page),
+    ...pageRoutes(wake && !isLate ? undefined : common.options.page),
   };
 }

@@ -35,17 +35,31 @@ function restrictionOf(pod: Pick<PodSpec, "securityContext" | "volumes">, { secu
   return { uid, isRootReadOnly, open: volumeMounts.flatMap(({ name, mountPath, readOnly }) => (!readOnly && isOpen(name) ? [mountPath] : [])) };
 }
 
+/** Where the container mounts emptyDirs that a simulated init container may write: the real one could put programs there, as Tekton's does. */
+export function foreignFolders(
+  containers: Pick<Containers, "natureOf">,
+  pod: Pick<PodSpec, "initContainers" | "volumes">,
+  own: ContainerSpec,
+): string[] | undefined {
+  if (!pod.initContainers) return undefined;
+  const simulated = pod.initContainers.filter(({ image = "", command, args }) => containers.natureOf(heldImage(image).full, command, args) === "none");
+  const written = simulated.flatMap(({ volumeMounts = [] }) => volumeMounts.flatMap(({ name, readOnly }) => (readOnly ? [] : [name])));
+  const isForeign = (name: string): boolean => written.includes(name) && pod.volumes?.some((volume) => volume.name === name && volume.emptyDir) === true;
+  return own.volumeMounts?.flatMap(({ name, mountPath }) => (isForeign(name) ? [mountPath.replace(/\/$/, "")] : []));
+}
+
 /** Whether a container's program starts at once. One that only waits starts when a client or a probe needs it. */
 export function natureOf(
   containers: Pick<Containers, "natureOf">,
   c: ContainerRuntime,
   pod: Pick<PodSpec, "restartPolicy" | "securityContext" | "volumes">,
   recipe: () => Recipe,
+  foreign?: readonly string[],
 ): Nature {
   const { spec } = c;
   const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
   const { command, args } = hasReferences ? recipe() : spec;
-  const where = { mounts: () => recipe().mounts, places: spec.volumeMounts ?? [], restriction: restrictionOf(pod, spec) };
+  const where = { mounts: () => recipe().mounts, places: spec.volumeMounts ?? [], restriction: restrictionOf(pod, spec), foreign };
   const nature = containers.natureOf(heldImage(spec.image ?? "").full, command, args, where);
   if (nature === "none") return nature;
   const isSilent = isQuiet([...(command ?? []), ...(args ?? [])]);

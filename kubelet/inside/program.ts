@@ -1,5 +1,5 @@
 /** The program of one container. Until a client needs it, it is only this small object, as there can be thousands. */
-import type { RunningContainer } from "../../programs/container.js";
+import type { RunningContainer, StandIn } from "../../programs/container.js";
 import type { ContainerRuntime, PodRuntime } from "../runtimemanager/runtime.js";
 import type { StartSnapshot } from "./recipe/start.js";
 import type { RuntimeHelper } from "./surroundings.js";
@@ -22,6 +22,8 @@ interface ProgramStart {
   readonly isRoutine: boolean;
   /** mockube has this program, so that probes and hooks reach it. Otherwise another program takes its place when a client looks into the container. */
   readonly isOurs: boolean;
+  readonly standIn?: StandIn | undefined;
+  readonly foreign?: readonly string[] | undefined;
 }
 
 /** The state of a container that is being stopped. */
@@ -46,18 +48,22 @@ export class ContainerProgram {
   private readonly kept: StartSnapshot;
   private readonly startedAt: number;
   private readonly isRoutine: boolean;
+  private readonly foreign: ProgramStart["foreign"];
+  readonly standIn: StandIn | undefined;
 
   constructor(
     private readonly keeper: Keeper,
     private readonly runtime: PodRuntime,
     private readonly c: ContainerRuntime,
-    { kept, startedAt, isRoutine, isOurs }: ProgramStart,
+    { kept, startedAt, isRoutine, isOurs, standIn, foreign }: ProgramStart,
   ) {
     this.spec = c.spec;
     this.kept = kept;
     this.startedAt = startedAt;
     this.isRoutine = isRoutine;
     this.isOurs = isOurs;
+    this.standIn = standIn;
+    this.foreign = foreign;
   }
 
   private get attempt(): ContainerAttempt {
@@ -87,13 +93,13 @@ export class ContainerProgram {
   wake(): RunningContainer | undefined {
     if (this.isOver) return undefined;
     if (this.container) return this.container;
-    const { keeper, runtime, c, startedAt, isRoutine } = this;
+    const { keeper, runtime, c, startedAt, isRoutine, standIn, foreign } = this;
     const log = keeper.logs.writer(this.attempt, startedAt);
     try {
       const recipe = keeper.recipeOf(runtime, c, this.spec, this.kept);
       // with an open standard input, a shell waits for a client instead of ending
       const stdin = recipe.stdin || c.course?.outlives;
-      this.container = keeper.containers.start({ ...recipe, stdin, startedAt, isRoutine, stdout: log.stdout, stderr: log.stderr });
+      this.container = keeper.containers.start({ ...recipe, stdin, startedAt, isRoutine, standIn, foreign, stdout: log.stdout, stderr: log.stderr });
     } catch (error) {
       log.end();
       throw error;

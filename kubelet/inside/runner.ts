@@ -8,7 +8,7 @@ import { portOf } from "../ports.js";
 import { allOf, type ContainerRuntime, type PodRuntime, PROBES, type Probe } from "../runtimemanager/runtime.js";
 import { type ProbeResult, ask } from "./asking.js";
 import { runHook } from "./hooks.js";
-import { isHeardLater, natureOf } from "./nature.js";
+import { foreignFolders, isHeardLater, natureOf } from "./nature.js";
 import { atMost, PodWork } from "./podwork.js";
 import { ContainerProgram, type Keeper } from "./program.js";
 import { rivalsOf } from "./rivals.js";
@@ -96,12 +96,14 @@ export function createRunner(options: RunnerOptions): Runner {
       const policy = pod.spec?.restartPolicy ?? "Always";
       const kept = world.keep(pod, c);
       const recipe = (): Recipe => world.recipeOf(runtime, c, c.spec, kept);
-      const nature = natureOf(containers, c, pod.spec ?? {}, recipe);
+      const standIn = options.standInFor?.(pod, c.spec);
+      const foreign = foreignFolders(containers, pod.spec ?? {}, c.spec);
+      const nature = standIn ? "acts" : natureOf(containers, c, pod.spec ?? {}, recipe, foreign);
       if (c.state.kind !== "running") return undefined;
       const since = Date.parse(c.state.startedAt);
       // The status has whole seconds. A program that starts at once has the present time, also where its container has run since before a restart.
       const startedAt = nature === "acts" || clock.now() - since < 1000 ? clock.now() : since;
-      c.program = new ContainerProgram(keeper, runtime, c, { kept, startedAt, isRoutine: isRoutine(pod, c), isOurs: nature !== "none" });
+      c.program = new ContainerProgram(keeper, runtime, c, { kept, startedAt, isRoutine: isRoutine(pod, c), isOurs: nature !== "none", standIn, foreign });
       const rivals = nature === "none" ? [] : rivalsOf(runtime, c, { containers, isOnHost: pod.spec?.hostNetwork === true, pods: options.pods });
       const woken = rivals.map(([other, rival]) => wake(other, rival));
       // the first one gets the port
@@ -146,7 +148,7 @@ export function createRunner(options: RunnerOptions): Runner {
       if (probe.exec) return true;
       const hasPort = probe.grpc !== undefined || portOf(spec, probe) !== undefined;
       // a program that mockube lacks might listen on the port
-      const isKnown = runtime.containers.every((c) => c.state.kind !== "running" || c.program?.isOurs);
+      const isKnown = program.standIn !== undefined || runtime.containers.every((c) => c.state.kind !== "running" || c.program?.isOurs);
       return hasPort && isKnown && runtime.ip !== undefined && containers.listens(runtime.ip);
     },
     ask(runtime, c, probe, done) {

@@ -13,7 +13,7 @@ const STORAGE = "ephemeral-storage";
 const CRITICAL = 2_000_000_000;
 
 const limitOf = ({ resources }: Pick<Container, "resources">): string | undefined => resources?.limits?.[STORAGE];
-const isOnDisk = ({ emptyDir }: Volume): boolean => emptyDir !== undefined && emptyDir.medium !== "Memory";
+export const isOnDisk = ({ emptyDir }: Volume): boolean => emptyDir !== undefined && emptyDir.medium !== "Memory";
 const exceeds = (used: number, limit: string | undefined): limit is string => limit !== undefined && quantityValue(limit) > 0 && used > quantityValue(limit);
 
 /** Whether the pod has any limit for local storage. Most pods have none. */

@@ -1,6 +1,7 @@
 /** Types that are shared by the parts of the kubelet that run programs. */
 import type { Node, PersistentVolume, Pod } from "../../controllers/runtime/api.js";
-import type { RunningContainer, ContainerConfig, Containers, Sink } from "../../programs/container.js";
+import type { Container } from "../../kinds/schema/api/core.v1.js";
+import type { RunningContainer, ContainerConfig, Containers, Sink, StandIn } from "../../programs/container.js";
 import type { Lookup } from "../config.js";
 import type { ClaimLookup } from "../devices/claimed.js";
 import type { StoredService } from "../endpoints.js";
@@ -66,6 +67,8 @@ export type LogBook = Pick<ContainerLogs, "writer" | "tail" | "forget">;
 export interface InsideOptions {
   readonly containers: Containers;
   readonly logs: LogBook;
+  /** The program that runs in a new container in place of its image's; undefined for most containers. */
+  standInFor?(pod: Pod, container: Container): StandIn | undefined;
 }
 
 /** Access to containers for clients. */
@@ -74,6 +77,10 @@ export interface ContainerAccess {
   container(uid: string, name: string): Promise<RunningContainer | undefined>;
   /** Starts the waiting programs at an address of a pod or a node. False: no pod or node has the address. */
   wakeAddress(address: string): Promise<boolean>;
+  /** Whether its kubelet has looked at the pod. */
+  knows(uid: string): boolean;
+  /** How many bytes a container has written outside of its volumes. */
+  written(uid: string, name: string): number;
   /** The running pod that has the address. */
   podAt(address: string): { readonly namespace: string; readonly name: string } | undefined;
 }

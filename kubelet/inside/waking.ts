@@ -41,6 +41,11 @@ export function createInside({ pods, find, wake, isShared }: InsideParts): Conta
       if (c && isShared(runtime)) await Promise.allSettled(wakeAll(runtime));
       return c && wake(runtime, c);
     },
+    knows: (uid) => find(uid) !== undefined,
+    written(uid, name) {
+      const runtime = find(uid);
+      return (runtime && allOf(runtime).find(({ spec }) => spec.name === name)?.program?.used) ?? 0;
+    },
     podAt(address) {
       for (const runtime of pods()) if (runtime.ip === address) return runtime;
       return undefined;

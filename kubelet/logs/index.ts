@@ -1,5 +1,5 @@
 /** Container logs on disk, below the state folder. */
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import type { PodLogOptions } from "../../kinds/schema/api/core.v1.js";
@@ -23,6 +23,8 @@ export interface ContainerLogs {
   read(attempt: ContainerAttempt, options: PodLogOptions): LogChunks;
   /** Reads a log as it is on the disk. */
   file(attempt: ContainerAttempt): LogChunks;
+  /** The bytes of a log on the disk. */
+  size(attempt: ContainerAttempt): number;
   /** The last lines, with a limit in bytes. */
   tail(attempt: ContainerAttempt, lines: number, bytes: number): string;
   /** The pod is deleted. */
@@ -184,6 +186,11 @@ export function createLogs({ folder, now }: { readonly folder: string; now(): nu
       const at = folderOf(attempt);
       open.get(at)?.flush();
       return Object.assign(readLog(at, { timestamps: true, isRaw: true }), { end: () => {} });
+    },
+    size(attempt) {
+      const at = folderOf(attempt);
+      open.get(at)?.flush();
+      return segmentsIn(at).reduce((bytes, segment) => bytes + (statSync(fileOf(at, segment), { throwIfNoEntry: false })?.size ?? 0), 0);
     },
     tail(attempt, lines, bytes) {
       const at = folderOf(attempt);

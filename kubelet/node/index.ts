@@ -10,12 +10,13 @@ import type { AddressAllocator } from "../network.js";
 import { gatewayOf } from "../inside/http.js";
 import { clientAs, ignoreGone } from "../nodeclients.js";
 import { PerNode } from "../pernode.js";
+import type { Release } from "../../kinds/releases/index.js";
 import { runLeases } from "./lease.js";
 import { changedAllocatable, isGivenUp, isStopped, isUnderPressure, type KubeletPlace, needsStatus, nodeRef, nodeStatus } from "./status.js";
 
 interface NodesOptions {
   readonly network: AddressAllocator;
-  readonly version: string;
+  readonly release: Release;
   /** Milliseconds between renewals of a node's Lease. */
   readonly leaseRenewMs: number;
   /** Where an API server outside of this process reaches the node's kubelet; absent: at the node's own address. */
@@ -73,14 +74,14 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     adopt(node);
     await resize(node);
     const place = reach?.(name);
-    const due = (current: Node): boolean => !isStopped(current) && (starting.has(name) || needsStatus(current, place));
+    const due = (current: Node): boolean => !isStopped(current) && (starting.has(name) || needsStatus(current, place, options.release));
     if (!due(node)) return;
     const facts = {
       ip: network.nodeIP(name),
       reach: place,
       now: timestamp(ctx.clock.now()),
       seed: createHash("sha256").update(`node/${name}`).digest("hex"),
-      version: options.version,
+      version: options.release.gitVersion,
     };
     await clients.of(name).modify("", name, (current) => (due(current) ? { ...current, status: nodeStatus(current, facts) } : undefined), {
       subresource: "status",

@@ -3,6 +3,7 @@ import { isNodeReady, readyCondition } from "../../controllers/runtime/nodes.js"
 import { isExtendedResource } from "../../kinds/core/pod/resources.js";
 import type { KubeObject } from "../../kinds/object.js";
 import type { NodeAddress, NodeCondition, NodeStatus } from "../../kinds/schema/api/core.v1.js";
+import { lacks, NEWEST, type Release } from "../../kinds/releases/index.js";
 
 /** The node as its kubelet's Events refer to it. The kubelet uses the name as uid: nodeRef in pkg/kubelet/kubelet.go. */
 export const nodeRef = (name: string): KubeObject => ({ apiVersion: "v1", kind: "Node", metadata: { name, uid: name } });
@@ -133,17 +134,20 @@ const DECLARED_FEATURES = [
   "RestartAllContainersOnContainerExits",
 ];
 
-/** Whether the status is from an earlier version of mockube. */
-const isOlder = ({ status }: Pick<Node, "status">): boolean => status?.nodeInfo?.osImage === OS_IMAGE && status.declaredFeatures === undefined;
+/** Whether the status is from an earlier version of mockube, or from a start with another version of Kubernetes. */
+function isOutdated({ status }: Pick<Node, "status">, release: Release): boolean {
+  if (status?.nodeInfo?.osImage !== OS_IMAGE) return false;
+  return status.nodeInfo.kubeletVersion !== release.gitVersion || (status.declaredFeatures === undefined && !lacks(release, "NodeDeclaredFeatures"));
+}
 
 /** Whether the node must still report its first status. */
-export const needsStatus = (node: Pick<Node, "metadata" | "status">, reach?: KubeletPlace): boolean =>
+export const needsStatus = (node: Pick<Node, "metadata" | "status">, reach?: KubeletPlace, release = NEWEST): boolean =>
   !isNodeReady(node) ||
   hasMoved(node, reach) ||
   !filled(node.status?.addresses) ||
   !filled(node.status?.capacity) ||
   !node.status?.nodeInfo?.kubeletVersion ||
-  isOlder(node);
+  isOutdated(node, release);
 
 const PRESSED = { status: "True", reason: "KubeletHasInsufficientMemory", message: "kubelet has insufficient memory available" } as const;
 

@@ -125,9 +125,11 @@ export function statusesOf({ status }: Pod): core.ContainerStatus[] {
 /** Whether a Job controls the pod. */
 export const isOfJob = (pod: Pod): boolean => pod.metadata.ownerReferences?.some((ref) => ref.controller === true && ref.kind === "Job") ?? false;
 
-/** Whether the pod does work that ends: for a Job, or as a hook of Helm, which waits for the end of its hooks. */
-export const isWork = (pod: Pod): boolean =>
-  isOfJob(pod) || ((pod.spec.restartPolicy ?? "Always") !== "Always" && pod.metadata.annotations?.["helm.sh/hook"] !== undefined);
+/** Helm waits for the end of its hooks, and Tekton for the end of its tasks. */
+const isAwaited = ({ metadata }: Pod): boolean => (metadata.annotations?.["helm.sh/hook"] ?? metadata.labels?.["tekton.dev/taskRun"]) !== undefined;
+
+/** Whether the pod does work that ends. */
+export const isWork = (pod: Pod): boolean => isOfJob(pod) || ((pod.spec.restartPolicy ?? "Always") !== "Always" && isAwaited(pod));
 
 /**
  * A container that has never started. With init containers, all containers first wait as PodInitializing. Source: kubelet_pods.go

@@ -1,6 +1,7 @@
 import type { Node, Pod } from "../../controllers/runtime/api.js";
 import type { Clock } from "../../controllers/runtime/types.js";
 import type { PodLogOptions } from "../../kinds/schema/api/core.v1.js";
+import type { ContainerAttempt } from "../inside/types.js";
 import type { LogChunks } from "../logs/index.js";
 import type { ContainerKey } from "../serving.js";
 import type { TerminationCounts } from "../statusmanager/terminations.js";
@@ -16,9 +17,16 @@ export interface KubeletHost {
   readonly terminations: Pick<TerminationCounts, "of">;
   /** The size and the usage of a claim's volume in bytes; undefined where the volume has no size of its own. */
   room(namespace: string, claim: string): { readonly capacity: number; readonly used: number } | undefined;
+  /** The bytes that pods have on the node's disk. */
+  readonly disk: {
+    emptyDir(pod: Pod, name: string): number;
+    /** What a container has written outside of its volumes. */
+    layer(uid: string, container: string): number;
+    log(attempt: ContainerAttempt): number;
+  };
   readonly dns: { readonly address: string; readonly domain: string };
   /** The log of a container as `kubectl logs` shows it. */
   log(target: ContainerKey, options: PodLogOptions): Promise<LogChunks>;
   /** The log as it is on the disk. */
-  logFile(attempt: { readonly uid: string; readonly container: string; readonly restarts: number }): LogChunks;
+  logFile(attempt: ContainerAttempt): LogChunks;
 }

@@ -7,6 +7,7 @@ import { findLog } from "./files.js";
 import type { KubeletHost } from "./host.js";
 import { podsText, runningPodsText } from "./lists.js";
 import { cadvisorMetrics, ownMetrics, resourceMetrics } from "./metrics.js";
+import { withDisks } from "./disks.js";
 import { summaryOf } from "./summary.js";
 
 interface KubeletResponse {
@@ -47,7 +48,7 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
   pods: ({ pods }, rest) => (rest.length > 0 ? NOT_FOUND : json(podsText(pods))),
   runningpods: ({ pods }) => json(runningPodsText(pods)),
   // go-restful formats JSON with one space
-  stats: (host, [what]) => (what === "summary" ? json(JSON.stringify(summaryOf(host), null, 1)) : NOT_FOUND),
+  stats: (host, [what]) => (what === "summary" ? json(JSON.stringify(withDisks(summaryOf(host), host), null, 1)) : NOT_FOUND),
   configz: (host) => json(JSON.stringify(configOf(host))),
   logs: (host, _rest, _query, path) => logs(host, path.slice("/logs/".length)),
   metrics(host, [what]) {

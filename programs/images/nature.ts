@@ -103,6 +103,7 @@ export function readNature(
   command: readonly string[] | undefined,
   args: readonly string[] | undefined,
   read: ScriptLookup = () => undefined,
+  foreign: readonly string[] = [],
 ): Nature {
   const words = wordsOf(image, command, args);
   const name = base(words[0] ?? "");
@@ -110,6 +111,7 @@ export function readNature(
   const isAsked = words.some((word) => ASKS.test(word));
   const isLacking = (path: string): boolean => APPLET.test(path) && others.has(base(path));
   const has = (path: string): boolean => {
+    if (foreign.some((folder) => path.startsWith(`${folder}/`))) return false;
     const one = base(path);
     return (image.isWhole || programs.has(one) || SILENT.has(one) || WRITING.has(one)) && !image.strangers?.has(one) && !isLacking(path);
   };

@@ -51,6 +51,8 @@ function connection(caller: SocketPeer): [near: Duplex, far: Duplex & SocketPeer
 
 type Accept = (connection: Duplex & SocketPeer) => void;
 
+type Relay = Parameters<NetworkStack["relay"]>[0];
+
 /** Linux's range for the ports of clients: ip_local_port_range. */
 const [FIRST_PORT, LAST_PORT] = [32_768, 60_999];
 const LOOPBACK = "127.0.0.1";
@@ -95,6 +97,7 @@ export const isOwn = (address: string): boolean => address === "localhost" || ad
 
 export class Wires {
   private readonly hosts = new Map<string, Map<ListenPort, Accept>>();
+  private readonly relays = new Map<string, readonly Relay[]>();
   private lastPort = LAST_PORT;
   private readonly datagrams: DatagramWires;
 
@@ -121,6 +124,14 @@ export class Wires {
           throw error;
         }
         return stop;
+      },
+      relay: (find) => {
+        this.relays.set(address, [...(this.relays.get(address) ?? []), find]);
+        return () => {
+          const others = this.relays.get(address)?.filter((one) => one !== find) ?? [];
+          if (others.length > 0) this.relays.set(address, others);
+          else this.relays.delete(address);
+        };
       },
       connect: (to, port) => this.dial(to, port, address),
       ports: async () => {
@@ -170,7 +181,7 @@ export class Wires {
       if (!lets(place)) throw new SystemError("ETIMEDOUT");
       const listens = (): Accept | undefined => this.hosts.get(place.address)?.get(place.port) ?? this.options.host?.(place.address, place.port, from);
       isThere = listens() !== undefined || ((await this.options.wake?.(place.address)) ?? true);
-      const own = listens();
+      const own = listens() ?? (this.relays.has(place.address) ? await this.relayed(place) : undefined);
       const accept = own ?? this.hosts.get(place.address)?.get("others");
       const beyond = accept ? undefined : await this.options.beyond?.(place.address, place.port);
       if (beyond) return beyond;
@@ -182,12 +193,20 @@ export class Wires {
     throw new SystemError(isThere ? "ECONNREFUSED" : "EHOSTUNREACH");
   }
 
+  private async relayed({ address, port }: NetworkAddress): Promise<Accept | undefined> {
+    for (const find of this.relays.get(address) ?? []) {
+      const accept = await find(port);
+      if (accept) return accept;
+    }
+    return undefined;
+  }
+
   private nextPort(): number {
     this.lastPort = this.lastPort === LAST_PORT ? FIRST_PORT : this.lastPort + 1;
     return this.lastPort;
   }
 
   listens(address: string): boolean {
-    return this.hosts.has(address);
+    return this.hosts.has(address) || this.relays.has(address);
   }
 }

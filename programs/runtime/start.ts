@@ -67,6 +67,7 @@ export function startContainer(
   const boot = { env, files, descriptors: wiring.descriptors };
   const start = (program?: Program) => kernel.start({ args: words, ...(program ? { program } : {}) }, boot);
   const { main: stranger = simulated } = image;
+  const standIn = config.standIn?.(config);
   const isMissing = lacksProgram(
     image,
     words,
@@ -76,9 +77,8 @@ export function startContainer(
   try {
     // a script would fail at a command that mockube does not have; a program that mockube does not have reports that itself
     const isScript = !image.strangers?.has((words[0] ?? "").replace(/^.*\//s, ""));
-    task = start(
-      isScript && !isMissing && readNature(image, config.command, config.args, (path) => textIn(config.mounts, path)) === "none" ? stranger : undefined,
-    );
+    const isUnknown = (): boolean => readNature(image, config.command, config.args, (path) => textIn(config.mounts, path), config.foreign) === "none";
+    task = start(standIn ?? (isScript && !isMissing && isUnknown() ? stranger : undefined));
   } catch (error) {
     if (isMissing || image.isWhole || !(error instanceof SystemError) || error.code !== "ENOENT") throw error;
     task = start(stranger);

@@ -3,6 +3,8 @@
 import { quote } from "../../apimachinery/field.js";
 import type { Kind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
+import { NEWEST, type Release } from "../../kinds/releases/index.js";
+import { knownIn } from "../../kinds/releases/rules.js";
 import { isRetiredVersion, internalPackage } from "../../kinds/retired.js";
 import { gvkType, schemaOfKind } from "../../kinds/schema/index.js";
 import type { KindSchema } from "../../kinds/schema/schema.js";
@@ -43,6 +45,8 @@ interface BodyOptions {
   readonly protobuf?: boolean;
   /** Strict findings are errors, with the message of `fieldValidation=Strict`. */
   readonly strict?: boolean;
+  /** The version of Kubernetes, which may not know all fields. Default: the newest. */
+  readonly release?: Release;
 }
 
 /** The expected type for a kind's own resource. */
@@ -120,10 +124,12 @@ export async function decodeBody(body: Buffer, expected: Expected, options: Body
       gvk = given;
       decoded = source.decode(expected.schema, gvk);
     }
-    const strictErrors = [...source.strictErrors, ...decoded.strictErrors];
+    const known = knownIn(options.release ?? NEWEST, expected.schema, decoded.object);
+    // protobuf skips unknown fields in silence
+    const strictErrors = [...source.strictErrors, ...decoded.strictErrors, ...(options.protobuf ? [] : known.strictErrors)];
     if (options.strict && strictErrors.length > 0) throw new DecodeError(`strict decoding error: ${strictErrors.join(", ")}`);
     const accepted = expected.accepts?.includes(apiVersionText(gvk)) ?? false;
-    if (accepted || (gvk.group === expected.group && gvk.version === expected.version)) return { object: decoded.object, strictErrors, gvk };
+    if (accepted || (gvk.group === expected.group && gvk.version === expected.version)) return { object: known.object, strictErrors, gvk };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     if (!gvk) throw new DecodeError(`the object provided is unrecognized (must be of type ${expected.kind}): ${error.message} (${summary(body)})`);

@@ -7,7 +7,7 @@ import { ApiError } from "../errors.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import { TooManyRequests } from "../flowcontrol/level.js";
 import type { Admit } from "../http/app.js";
-import { VERSION } from "../http/version.js";
+import { versionOf } from "../http/version.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { AdmissionCounts } from "./admission.js";
 import { RequestCounts } from "./requests.js";
@@ -87,7 +87,7 @@ export class ServerCounts {
 
   /** The metrics as text for Prometheus. */
   text(flows: FlowControl): string {
-    const { gitVersion, gitCommit, gitTreeState, buildDate, goVersion, compiler, platform, major, minor } = VERSION;
+    const { gitVersion, gitCommit, gitTreeState, buildDate, goVersion, compiler, platform, major, minor } = versionOf(this.kinds.release);
     const build = { git_version: gitVersion, git_commit: gitCommit, git_tree_state: gitTreeState, build_date: buildDate, go_version: goVersion };
     const results = Object.entries(this.authentication);
     const own: readonly MetricFamily[] = [

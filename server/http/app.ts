@@ -21,6 +21,7 @@ import { TooManyRequests } from "../flowcontrol/level.js";
 import { prepareToMeasure } from "../pipeline/requestlimit.js";
 import type { Services, UserInfo } from "../pipeline/types.js";
 import type { StreamingRuntime } from "../streams/pods.js";
+import { serves } from "../../kinds/releases/index.js";
 import { auditId, record } from "./audited.js";
 import { closeGently, MAX_HEAD_BYTES, prepareConnections, refuseBytes } from "./connection.js";
 import type { ReplicaPool } from "../replica/index.js";
@@ -271,7 +272,7 @@ async function serve(site: ServerContext, request: FastifyRequest, reply: Fastif
   if (parsed.type === "other") return options.nonResource({ pathname, parts: parsed.parts, query, request, reply, user, open: server.streams });
   const { resource } = parsed.path;
   if (!kinds.hasGroup(group)) {
-    if (isUpstreamResource(group, version, resource)) throw resourceError(parsed.path, resource);
+    if (isUpstreamResource(group, version, resource) && serves(kinds.release, parsed.path)) throw resourceError(parsed.path, resource);
     return plainNotFound(reply);
   }
   if (!kinds.hasOwn(group) && !isCustomPath(kinds, parsed.path, request.method)) return plainNotFound(reply);

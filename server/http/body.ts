@@ -2,6 +2,7 @@ import type { FastifyRequest } from "fastify";
 import { quote } from "../../apimachinery/field.js";
 import { apiVersionOf, type Kind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
+import type { Release } from "../../kinds/releases/index.js";
 import { schemaOfKind } from "../../kinds/schema/index.js";
 import { builtIn, type KindSchema } from "../../kinds/schema/schema.js";
 import { decodeBody as decode, type GroupVersionKind, jsonSource, NAMELESS, yamlSource } from "../codec/body.js";
@@ -55,13 +56,13 @@ export async function decodeBody(
   schema: KindSchema | undefined,
   kind: Kind,
   ctx: RequestContext,
-  accepts: readonly string[] = [],
+  { accepts = [], release }: { readonly accepts?: readonly string[]; readonly release?: Release } = {},
 ): Promise<KubeObject> {
   const form = formOf(request);
   const { group, version } = kind;
   const expected = { group, version, kind: kind.kind, accepts, schema: schema ?? schemaOfKind(group, version, kind.kind) ?? kind.schema };
   const { object, strictErrors } = await refuseUndecodable(() =>
-    decode(bytesOf(request), expected, { yaml: form === "yaml", protobuf: form === "protobuf", strict: ctx.fieldValidation === "Strict" }),
+    decode(bytesOf(request), expected, { yaml: form === "yaml", protobuf: form === "protobuf", strict: ctx.fieldValidation === "Strict", release }),
   );
   object.metadata ??= {};
   if (!expected.schema.builtIn) checkTypeMeta(kind, object);

@@ -1,7 +1,29 @@
-import { Readable } from "node:stream";
+import { type Duplex, Readable } from "node:stream";
 import { badRequest, methodNotSupported, unknownResource } from "../errors.js";
 import type { NonResourceRequest } from "./nonresource.js";
 import { sendRawJson } from "./respond.js";
+import { connectionOf } from "./upgrade.js";
+
+/** The answer of a route that keeps the connection for bytes of its own. The client asks for that with the header `Upgrade`. */
+export class Takeover {
+  constructor(readonly take: (connection: Duplex) => void) {}
+}
+
+function takeOver({ take }: Takeover, { request, reply, open }: NonResourceRequest): void {
+  const connection = connectionOf(request.raw);
+  if (!connection) throw badRequest("Upgrade request required");
+  const { socket, head } = connection;
+  reply.hijack();
+  reply.raw.detachSocket(socket);
+  socket.unshift(head);
+  socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: mockube\r\n\r\n");
+  const stop = (): void => void socket.destroy();
+  open.add(stop);
+  socket.on("close", () => open.delete(stop));
+  take(socket);
+  // the client has left while the route was at work
+  if (socket.destroyed) socket.emit("close");
+}
 
 /**
  * A command for mockube itself; returns the JSON of the answer, or lines of JSON until the client disconnects. Throws ApiErrors. `body`: unchanged, empty where
@@ -16,10 +38,12 @@ export type ControlRoutes = Readonly<Record<string, ControlRoute>>;
  * Serves `/mockube/`: commands that the Kubernetes API does not have. The cluster's own roles allow them only to administrators, like all non-resource paths;
  * arguments are in the query, so that curl is enough.
  */
-export async function control(routes: ControlRoutes, { parts, query, request, reply }: NonResourceRequest): Promise<void> {
+export async function control(routes: ControlRoutes, call: NonResourceRequest): Promise<void> {
+  const { parts, query, request, reply } = call;
   const name = parts.slice(1).join("/");
   const route = Object.hasOwn(routes, `${request.method} ${name}`) ? routes[`${request.method} ${name}`] : undefined;
   const answer = await route?.(query, (request.body as Buffer | undefined) ?? Buffer.alloc(0));
+  if (answer instanceof Takeover) return takeOver(answer, call);
   if (answer instanceof Readable) return void reply.header("content-type", "application/x-ndjson").send(answer);
   if (answer) return sendRawJson(reply, answer);
   if (Object.keys(routes).some((key) => key.endsWith(` ${name}`))) throw methodNotSupported();

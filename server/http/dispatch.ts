@@ -1,5 +1,6 @@
 /** Resolves a request on a resource path to a kind and a verb, and calls the handler of that verb. */
 import { ALL_VERBS, type Kind, type Verb } from "../../kinds/kind.js";
+import { serves } from "../../kinds/releases/index.js";
 import { unknownResource } from "../errors.js";
 import { viewOf } from "../pipeline/strategy.js";
 import { BUILT_IN_ROUTING } from "./handlers/builtin.js";
@@ -29,8 +30,9 @@ const HANDLERS: Readonly<Record<Verb, ResourceHandler>> = {
 /** Serves a request on a resource path. Throws ApiErrors. */
 export async function dispatch(server: DispatchServices, asked: ResourceRequest): Promise<void> {
   const { path } = asked;
-  const kind = server.services.kinds.find(path.group, path.version, path.resource);
-  if (!kind) throw resourceError(path, path.resource);
+  const { kinds } = server.services;
+  const kind = kinds.find(path.group, path.version, path.resource);
+  if (!kind) throw serves(kinds.release, path) ? resourceError(path, path.resource) : unknownResource();
   const call = new ResourceCall(server, asked, kind, kind.schema.builtIn ? BUILT_IN_ROUTING : CUSTOM_ROUTING);
   checkPath(kind, call.path);
   call.warnOfDeprecation();

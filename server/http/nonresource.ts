@@ -4,6 +4,7 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import type { KindCatalogue } from "../../kinds/catalogue.js";
 import { goJson } from "../../apimachinery/gojson.js";
 import type { ApiGroup } from "../../kinds/groups.js";
+import { lacks } from "../../kinds/releases/index.js";
 import type { Aggregator, Discovered } from "../aggregation/index.js";
 import type { OpenIdDocuments } from "../auth/serviceaccounts/discovery.js";
 import type { ServerCounts } from "../counts/index.js";
@@ -21,7 +22,7 @@ import { type Accepted, negotiate, negotiateAggregated, notRouted } from "./nego
 import { openApiHandler } from "./openapi.js";
 import { pprofHandler, type ProfileRecorder } from "./pprof/index.js";
 import { sendRawJson, sendValue } from "./respond.js";
-import { VERSION } from "./version.js";
+import { versionOf } from "./version.js";
 import { ZPages } from "./zpages.js";
 
 export interface NonResourceRequest {
@@ -68,6 +69,7 @@ export interface NonResourceOptions {
 /** The handler of one server. */
 export function nonResourceHandler(options: NonResourceOptions): NonResource {
   const { services } = options;
+  const { release } = services.kinds;
   const started = services.now();
   const openapi = openApiHandler(services.kinds, options.aggregator);
   const pprof = pprofHandler(options.recorder);
@@ -75,8 +77,8 @@ export function nonResourceHandler(options: NonResourceOptions): NonResource {
   const pages = new ZPages({
     now: services.now,
     started,
-    goVersion: VERSION.goVersion,
-    version: VERSION.gitVersion.slice(1),
+    goVersion: release.goVersion,
+    version: release.gitVersion.slice(1),
     paths: () => pathsOf(options),
     flags: options.flags ?? (() => ({})),
   });
@@ -90,14 +92,14 @@ export function nonResourceHandler(options: NonResourceOptions): NonResource {
       case "readyz":
         return health.answer(head, call);
       case "statusz":
-        return parts.length > 1 ? plainNotFound(reply) : pages.status(call);
+        return parts.length > 1 || lacks(release, "ComponentStatusz") ? plainNotFound(reply) : pages.status(call);
       case "flagz":
-        return parts.length > 1 ? plainNotFound(reply) : pages.flags(call);
+        return parts.length > 1 || lacks(release, "ComponentFlagz") ? plainNotFound(reply) : pages.flags(call);
       case "version":
         if (parts.length > 1) throw unknownResource();
         if (request.method !== "GET") throw methodNotSupported();
         if (!routeAccepts(request.headers.accept, JSON_ONLY)) throw notRouted(JSON_ONLY);
-        return sendRawJson(reply, VERSION);
+        return sendRawJson(reply, versionOf(release));
       case "metrics":
         if (parts.length === 2 && second === "slis") return health.metrics(call);
         if (parts.length > 1) return plainNotFound(reply);
@@ -211,5 +213,7 @@ function pathsOf(options: NonResourceOptions): string[] {
   for (const group of options.services.kinds.groups)
     if (group.name) paths.push(`/apis/${group.name}`, ...group.versions.map((v) => `/apis/${group.name}/${v}`));
   if (options.openId?.()) paths.push("/.well-known/openid-configuration", "/openid/v1/jwks");
-  return [...paths, ...healthPaths(), "/flagz", "/metrics", "/metrics/slis", "/openapi/v2", "/openapi/v3", "/openapi/v3/", "/statusz", "/version"].sort();
+  if (!lacks(options.services.kinds.release, "ComponentFlagz")) paths.push("/flagz");
+  if (!lacks(options.services.kinds.release, "ComponentStatusz")) paths.push("/statusz");
+  return [...paths, ...healthPaths(), "/metrics", "/metrics/slis", "/openapi/v2", "/openapi/v3", "/openapi/v3/", "/version"].sort();
 }

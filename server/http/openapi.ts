@@ -37,7 +37,7 @@ export function openApiHandler(kinds: KindCatalogue, aggregator?: Pick<Aggregato
     const [{ documentsOf }, { serveIndex, serveV2, serveV3 }] = await Promise.all([import("./openapi/documents.js"), import("./openapi/serve.js")]);
     const others = await Promise.all(aggregator?.described() ?? []);
     if (known?.kinds !== kinds.all) {
-      const documents = documentsByKinds.get(kinds.all) ?? documentsOf(kinds.all, { before: known?.documents });
+      const documents = documentsByKinds.get(kinds.all) ?? documentsOf(kinds.all, { before: known?.documents, release: kinds.release });
       documentsByKinds.set(kinds.all, documents);
       known = { kinds: kinds.all, documents };
     }

@@ -1,4 +1,5 @@
 import { type FieldError, forbidden, notSupported, notSupportedText, quote } from "../../apimachinery/field.js";
+import { lacks, NEWEST } from "../../kinds/releases/index.js";
 import { validateFieldManager } from "../../kinds/validation/metadata.js";
 import { badRequest, invalid } from "../errors.js";
 import type { DeleteParameters } from "../pipeline/delete.js";
@@ -50,20 +51,21 @@ export interface ListQuery extends ListParameters {
 }
 
 /** Source: metav1.ListOptions, internalversion defaults and validation. `forceWatch` on the legacy watch paths. */
-export function listQuery(query: URLSearchParams, forceWatch = false): ListQuery {
+export function listQuery(query: URLSearchParams, forceWatch = false, release = NEWEST): ListQuery {
+  const hasWatchList = !lacks(release, "WatchList");
   const watch = flag(query, "watch") === true;
   const resourceVersion = query.get("resourceVersion") ?? "";
   let sendInitialEvents = flag(query, "sendInitialEvents");
   let match = query.get("resourceVersionMatch") ?? "";
   const token = query.get("continue") ?? "";
   // a watch from "0" or without a version begins with the current state and marks its end (SetListOptionsDefaults); the legacy paths do not set `watch`
-  if (watch && match === "" && sendInitialEvents === undefined && (resourceVersion === "" || resourceVersion === "0")) {
+  if (watch && hasWatchList && match === "" && sendInitialEvents === undefined && (resourceVersion === "" || resourceVersion === "0")) {
     sendInitialEvents = true;
     match = "NotOlderThan";
   }
   const labelSelector = query.get("labelSelector") ?? "";
   const fieldSelector = query.get("fieldSelector") ?? "";
-  const errors = watch ? watchErrors(match, token, sendInitialEvents) : listErrors(match, token, resourceVersion, sendInitialEvents);
+  const errors = watch ? watchErrors(match, token, sendInitialEvents, hasWatchList) : listErrors(match, token, resourceVersion, sendInitialEvents);
   // an invalid selector is reported first, because upstream fails to decode it
   if (errors.length > 0) parseSelectors(labelSelector, fieldSelector);
   refuse("ListOptions", errors);
@@ -94,11 +96,13 @@ function listErrors(match: string, token: string, version: string, initial: bool
   return errors;
 }
 
-function watchErrors(match: string, token: string, initial: boolean | undefined): FieldError[] {
+function watchErrors(match: string, token: string, initial: boolean | undefined, hasWatchList: boolean): FieldError[] {
   const errors: FieldError[] = [];
   const path = "resourceVersionMatch";
   if (initial !== undefined && match !== "NotOlderThan")
     errors.push(forbidden(path, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan"));
+  if (initial !== undefined && !hasWatchList)
+    errors.push(forbidden("sendInitialEvents", "sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled"));
   if (match) {
     if (initial === undefined) errors.push(forbidden(path, "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided"));
     if (match !== "NotOlderThan") errors.push(notSupported(path, match, ["NotOlderThan"]));

@@ -1,5 +1,6 @@
 import { apiVersionOf, convert, isConvertedOutside, type Kind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
+import { knownIn } from "../../kinds/releases/rules.js";
 import { isRetiredForm } from "../../kinds/retired.js";
 import { DecodeError } from "../codec/errors.js";
 import { bareError } from "../errors.js";
@@ -62,7 +63,8 @@ export function trackUpdate(
   return updateManagedFields({
     schema: kind.schema,
     live,
-    next,
+    // the cluster's own controllers write what the newest version has
+    next: knownIn(services.kinds.release, kind.schema, next).object,
     manager: managerOf(ctx),
     subresource,
     apiVersion: apiVersionOf(kind),

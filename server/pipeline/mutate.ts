@@ -1,5 +1,7 @@
 import { storageKey } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
+import { errorsIn, warningsIn } from "../../kinds/releases/findings.js";
+import { dropDisabledFields } from "../../kinds/releases/rules.js";
 import { bareError, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../errors.js";
 import type { AdmissionAttributes, ObjectType } from "./admission/types.js";
 import { type Committed, commit, commitAlong, type CommitDecision } from "./commit.js";
@@ -114,6 +116,8 @@ function checkVersion(target: RequestTarget, object: KubeObject, current: KubeOb
 function beforeUpdate(services: Deciding, ctx: RequestContext, target: RequestTarget, object: KubeObject, current: KubeObject): KubeObject {
   const { kind, subresource } = target;
   ensureNamespace(object, kind, target.namespace);
+  const { release } = services.kinds;
+  dropDisabledFields(release, kind, object);
   prepareForUpdate(kind, subresource, object, current, { now: services.now(), user: ctx.user.name });
   const meta = object.metadata;
   const old = current.metadata;
@@ -123,12 +127,13 @@ function beforeUpdate(services: Deciding, ctx: RequestContext, target: RequestTa
   if (!ctx.dryRun) meta.selfLink = undefined;
   if (old.deletionTimestamp) meta.deletionTimestamp = old.deletionTimestamp;
   meta.deletionGracePeriodSeconds ??= old.deletionGracePeriodSeconds;
-  const errors = validateUpdate(kind, subresource, object, current, hookOf(services, kind)?.findings?.(object, current, target, ctx, services));
+  const findings = hookOf(services, kind)?.findings?.(object, current, target, ctx, services);
+  const errors = errorsIn(release, kind, validateUpdate(kind, subresource, object, current, findings), object, current);
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
   const view = subresource ? viewOf(kind, subresource) : undefined;
   // the cluster's own components ignore warnings
   const warnings = ctx.trusted ? undefined : view ? view.warningsOnUpdate?.(object, current) : kind.warnings?.(object, current);
-  for (const warning of warnings ?? []) ctx.warn(warning);
+  for (const warning of warningsIn(release, warnings ?? [])) ctx.warn(warning);
   const next = canonicalOf(kind, object, current);
   next.metadata.resourceVersion = current.metadata.resourceVersion;
   return ignoreTimestamps(current, next);

@@ -1,6 +1,8 @@
 /** What every new object goes through, whether a POST, a PUT or an apply creates it. Source: registry.Store.Create and rest.BeforeCreate. */
 import type { Kind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
+import { errorsIn, warningsIn } from "../../kinds/releases/findings.js";
+import { dropDisabledFields } from "../../kinds/releases/rules.js";
 import { invalid } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import type { CommitDecision } from "./commit.js";
@@ -50,11 +52,13 @@ export function prepareNewObject(services: Deciding, ctx: RequestContext, target
   if (name && !meta.name && (meta.generateName || kind.namelessGetsUid)) meta.name = name;
   hook?.beginCreate?.(object, ctx, services);
   const { name: user, uid, groups, extra } = ctx.user;
-  prepareForCreate(kind, object, { uid, groups, extra, now: services.now(), user, warn: ctx.trusted ? undefined : (text) => ctx.warn(text) });
-  const errors = validateCreate(kind, object, hook?.findings?.(object, undefined, target, ctx, services));
+  const { release } = services.kinds;
+  dropDisabledFields(release, kind, object);
+  prepareForCreate(kind, object, { release, uid, groups, extra, now: services.now(), user, warn: ctx.trusted ? undefined : (text) => ctx.warn(text) });
+  const errors = errorsIn(release, kind, validateCreate(kind, object, hook?.findings?.(object, undefined, target, ctx, services)), object);
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
   // the cluster's own components read no warnings
-  if (!ctx.trusted) for (const warning of kind.warnings?.(object) ?? []) ctx.warn(warning);
+  if (!ctx.trusted) for (const warning of warningsIn(release, kind.warnings?.(object) ?? [])) ctx.warn(warning);
 }
 
 /** Runs validating admission on the object as it will be stored. `isWritten`: what `mutateNewObject` returned. */

@@ -1,6 +1,8 @@
 import { invalid as invalidValue, quote } from "../../apimachinery/field.js";
 import { apiVersionOf, convert, type Kind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
+import { NEWEST, type Release } from "../../kinds/releases/index.js";
+import { knownIn } from "../../kinds/releases/rules.js";
 import type { BuiltInSchema, KindSchema } from "../../kinds/schema/schema.js";
 import { checkPatched } from "../codec/body.js";
 import { inMapOrder } from "../codec/custom.js";
@@ -55,14 +57,17 @@ export function patch(services: Services, ctx: RequestContext, target: RequestTa
   if (subresource === "scale")
     return writeScale(services, ctx, target, {
       applied: applying,
-      next: (scale, deciding) => (applying ? applyScale(deciding, ctx, target, scale, request) : applyPatch(ctx, SCALE_SCHEMA, scale, request)),
+      next: (scale, deciding) => (applying ? applyScale(deciding, ctx, target, scale, request) : applyPatch(ctx, { schema: SCALE_SCHEMA }, scale, request)),
     });
   return mutate(services, ctx, target, {
     allowCreate: (applying && subresource === "") || kind.allowCreateOnUpdate === true,
     transform(current, services) {
       if (applying) return applyServerSide(services, ctx, target, current, request);
       if (!current) throw notFound(resourceName(kind), target.name);
-      const next = applyPatch(ctx, kind.schema, current, request, (given) => inForm(kind, services.kinds.formOf(kind, given.apiVersion ?? "") ?? kind, given));
+      const { kinds } = services;
+      const next = applyPatch(ctx, { schema: kind.schema, release: kinds.release }, current, request, (given) =>
+        inForm(kind, kinds.formOf(kind, given.apiVersion ?? "") ?? kind, given),
+      );
       // a strategic patch is converted, not decoded, and upstream answers a failed conversion with code 500
       const fault = kind.conversionFault?.(next);
       if (fault !== undefined) throw bareError(fault);
@@ -88,7 +93,7 @@ function inForm(kind: Kind, form: Kind, given: KubeObject): Decoded {
 /** The object after a json, merge or strategic patch, decoded (by `decode`, if it is not strategic) strictly as the request asks. */
 function applyPatch(
   ctx: RequestContext,
-  schema: KindSchema,
+  { schema, release = NEWEST }: { readonly schema: KindSchema; readonly release?: Release },
   current: KubeObject,
   request: PatchBody,
   decode = (given: KubeObject): Decoded => decodeValue(schema, given),
@@ -123,10 +128,11 @@ function applyPatch(
     if (error instanceof DecodeError) throw bad(error.message);
     throw error;
   }
-  const findings = [...strict, ...decoded.strictErrors];
+  const known = knownIn(release, schema, decoded.object);
+  const findings = [...strict, ...decoded.strictErrors, ...known.strictErrors];
   if (findings.length && ctx.fieldValidation === "Strict") throw bad(`strict decoding error: ${findings.join(", ")}`);
   if (ctx.fieldValidation === "Warn") for (const f of findings) ctx.warn(f);
-  return decoded.object;
+  return known.object;
 }
 
 function gvkOf({ apiVersion = "", kind = "" }: KubeObject): { group: string; version: string; kind: string } {
@@ -150,6 +156,7 @@ function applyServerSide(services: ReadServices, ctx: RequestContext, target: Re
   checkApplied(kind, patchObject);
   const { object, merged } = apply({
     schema: kind.schema,
+    release: services.kinds.release,
     live: current,
     patchObject,
     manager: request.manager ?? managerOf(ctx),

@@ -13,9 +13,11 @@ import type { ServiceRanges } from "../pipeline/resources/services.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { SimulatedService, UnusableAddress, WebhookError } from "../webhooks/errors.js";
 import type { WebhookClient } from "../webhooks/post.js";
+import type { KubernetesVersion } from "../../kinds/releases/index.js";
 
 /** Settings that both servers need. */
 export interface ReplicaSettings {
+  readonly kubernetesVersion?: KubernetesVersion;
   readonly authorization?: "RBAC" | "AlwaysAllow";
   readonly ranges?: ServiceRanges;
   readonly admission?: AdmissionSettings;

@@ -105,7 +105,7 @@ function annotated(name: string, text: string | undefined): ProgramAddress | und
 
 const simulatedWarning = (known: string): string =>
   `the webhook behind service ${quote(known)} was not asked, because its pods are only simulated; ` +
-  `to run it on this machine, start mockube with --service ${known}=127.0.0.1:PORT`;
+  `to run it on this machine, use mockube run, or start mockube with --service ${known}=127.0.0.1:PORT`;
 
 /** Whether the service has a ready endpoint. */
 function hasEndpoints(store: StoreView, namespace: string, name: string): boolean {

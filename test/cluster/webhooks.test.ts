@@ -71,7 +71,10 @@ describe("webhooks of a cluster", () => {
         expect(body.message).toBe(`Internal error occurred: failed calling webhook "hook.example.com": failed to call webhook: ${failed}`);
       } else {
         const said = 'the webhook behind service \\"hook.default\\" was not asked, because its pods are only simulated; ';
-        expect([code, warning]).toEqual([201, `299 - "${said}to run it on this machine, start mockube with --service hook.default=127.0.0.1:PORT"`]);
+        expect([code, warning]).toEqual([
+          201,
+          `299 - "${said}to run it on this machine, use mockube run, or start mockube with --service hook.default=127.0.0.1:PORT"`,
+        ]);
       }
     }
   });

@@ -4,6 +4,7 @@ import type { KubeObject } from "../../kinds/object.js";
 import { createNetwork } from "../../kubelet/network.js";
 import { runNodes } from "../../kubelet/node/index.js";
 import { STOPPED } from "../../kubelet/node/status.js";
+import { NEWEST } from "../../kinds/releases/index.js";
 import { World } from "./world.js";
 
 const LEASES = { group: "coordination.k8s.io", version: "v1", resource: "leases" };
@@ -12,7 +13,7 @@ const LEASES = { group: "coordination.k8s.io", version: "v1", resource: "leases"
 async function clusterWith(node: Partial<Node> & { annotations?: Record<string, string> } = {}) {
   const world = new World();
   const { annotations = {}, ...more } = node;
-  const running = runNodes(world.ctx, { network: createNetwork(), version: "v1.36.3", leaseRenewMs: 10_000 });
+  const running = runNodes(world.ctx, { network: createNetwork(), release: NEWEST, leaseRenewMs: 10_000 });
   await world.add(NODES, { metadata: { name: "n", annotations }, spec: {}, ...more });
   await world.settle();
   return { world, running, status: () => world.store(NODES).get("", "n")?.status, lease: () => world.store(LEASES).get("kube-node-lease", "n")?.spec };

@@ -211,7 +211,7 @@ describe("services with simulated pods", () => {
       await create("endpointslices/hook", ready("hook"));
       const warning =
         'the webhook behind service "hook.default" was not asked, because its pods are only simulated; ' +
-        "to run it on this machine, start mockube with --service hook.default=127.0.0.1:PORT";
+        "to run it on this machine, use mockube run, or start mockube with --service hook.default=127.0.0.1:PORT";
       expect(said("hook")).toEqual(strict ? refused : [refused, warning]);
     }
   });

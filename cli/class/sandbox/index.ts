@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { removeFolder, temporaryFolder } from "../../../cluster/temporary/index.js";
 import { createPlaces } from "./places.js";
 import { createSandbox } from "./sandbox.js";
-import { findTools, type SandboxTools } from "./tools.js";
+import { findTools, type SandboxTools } from "../../namespaces/tools.js";
 import type { Sandbox, SandboxOptions } from "./types.js";
 
 export { SandboxBusy } from "./types.js";
@@ -34,7 +34,7 @@ async function tryOnce(tools: SandboxTools, kubectl: string): Promise<string | u
 /** Returns a function that makes the sandbox of a learner, or a sentence that says why this machine cannot have one. */
 export async function sandboxFor(kubectl: string): Promise<((options: Omit<SandboxOptions, "kubectl">) => Promise<Sandbox>) | string> {
   if (process.platform !== "linux") return "only Linux can keep learners' commands away from your files";
-  const tools = findTools();
+  const tools = findTools(["setpriv", "prlimit", "umount", "ip"]);
   if (typeof tools === "string") return `these programs are missing: ${tools}. They are in util-linux and iproute2`;
   if (!(await import("@lydell/node-pty").catch(() => undefined))) return "the optional package @lydell/node-pty is missing, or does not support this machine";
   const program = path.resolve(kubectl);

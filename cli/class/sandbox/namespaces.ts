@@ -1,8 +1,6 @@
 /** The namespaces of one learner. Two processes that only wait keep them; when they end, the kernel ends all commands there and removes all mounts. */
-import { spawn } from "node:child_process";
-import { text } from "node:stream/consumers";
-import { once } from "node:events";
-import { TOOL_PATH, type SandboxTools } from "./tools.js";
+import { hold } from "../../namespaces/holder.js";
+import type { SandboxTools } from "../../namespaces/tools.js";
 import type { SandboxOptions } from "./types.js";
 
 export interface SandboxNamespaces {
@@ -59,26 +57,7 @@ read -r _
 /** Errors: what the machine's programs say when it cannot have such namespaces. */
 export async function openNamespaces({ unshare }: SandboxTools, { kubectl, home }: Pick<SandboxOptions, "kubectl" | "home">): Promise<SandboxNamespaces> {
   const namespaces = ["--map-root-user", "--mount", "--net", "--pid", "--ipc", "--uts", "--fork", "--kill-child"];
-  const child = spawn(unshare, [...namespaces, "sh", "-euc", SETUP, "sh", kubectl, home.source, home.path], {
-    cwd: "/",
-    env: { PATH: TOOL_PATH, LC_ALL: "C" },
-    stdio: "pipe",
-    // Ctrl-C in the teacher's terminal is for mockube only
-    detached: true,
-  });
-  child.stdin.on("error", () => {});
-  const ended = once(child, "exit").then(() => {});
-  const complaint = text(child.stderr);
-  const line = await Promise.race([once(child.stdout, "data").then(String), ended]);
-  if (line === undefined) throw new Error((await complaint).trim().split("\n")[0] || "the namespaces ended at once");
+  const { line, ended, close } = await hold([unshare, ...namespaces, "sh", "-euc", SETUP, "sh", kubectl, home.source, home.path]);
   const [owner = 0, learner = 0] = line.split(" ").map(Number);
-  return {
-    owner,
-    learner,
-    ended,
-    close() {
-      child.stdin.end();
-      return ended;
-    },
-  };
+  return { owner, learner, ended, close };
 }

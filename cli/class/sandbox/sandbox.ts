@@ -2,14 +2,14 @@
 import { closeSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { release } from "node:os";
-import { createDoorman, type Doorman } from "./doorman.js";
+import { createDoorman, type Doorman } from "../../namespaces/doorman.js";
 import { variablesOf, wordsToEnter } from "./entrance.js";
 import { openFolder } from "./folder.js";
 import { openNamespaces, type SandboxNamespaces } from "./namespaces.js";
 import { startPiped } from "./piped.js";
 import type { SandboxPlaces } from "./places.js";
 import { startOnTerminal } from "./terminal.js";
-import type { SandboxTools } from "./tools.js";
+import type { SandboxTools } from "../../namespaces/tools.js";
 import { type Sandbox, SandboxBusy, type SandboxedCommand, type SandboxedProcess, type SandboxOptions } from "./types.js";
 
 /** The longest time for one command: `kubectl get --watch`, or a shell in a pod. */
@@ -26,10 +26,10 @@ const prepare = (connection: Socket): Socket => connection.setNoDelay().on("erro
 
 async function open(tools: SandboxTools, { ports, ...options }: SandboxOptions): Promise<OpenedSandbox> {
   const namespaces = await openNamespaces(tools, options);
-  const doorman = createDoorman(tools, namespaces);
+  const doorman = createDoorman(tools, namespaces.owner);
   try {
     const wanted = Object.entries(ports);
-    const servers = wanted.length > 0 ? await doorman.listen(wanted.map(([port]) => Number(port))) : [];
+    const servers = await Promise.all(wanted.map(([port]) => doorman.listen(Number(port)))).finally(doorman.close);
     for (const [i, [, enter]] of wanted.entries()) servers[i]?.on("connection", (connection) => enter(prepare(connection))).on("error", () => {});
     return { namespaces, doorman, servers };
   } catch (error) {

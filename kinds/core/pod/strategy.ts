@@ -2,6 +2,7 @@
 import type { GracefulDeletion, PrepareContext } from "../../kind.js";
 import type { KubeObject } from "../../object.js";
 import type { Container, Pod, PodAffinityTerm, PodSpec, TopologySpreadConstraint } from "../../schema/api/core.v1.js";
+import { lacks, NEWEST } from "../../releases/index.js";
 import { APPARMOR_PREFIX, appArmorFromAnnotation } from "./annotations.js";
 import { internalEqual } from "./internal.js";
 import { podQOS } from "./resources.js";
@@ -66,7 +67,7 @@ function applyAppArmorAnnotations(pod: Pod, annotations: Readonly<Record<string,
   }
 }
 
-export function preparePodForCreate(object: KubeObject, ctx: Pick<PrepareContext, "now" | "warn">): void {
+export function preparePodForCreate(object: KubeObject, ctx: Pick<PrepareContext, "now" | "warn" | "release">): void {
   const pod = object as unknown as Pod;
   const { spec } = pod;
   object.metadata.generation = 1;
@@ -88,7 +89,8 @@ export function preparePodForCreate(object: KubeObject, ctx: Pick<PrepareContext
     for (const t of affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []) mergeLabelKeys(t.podAffinityTerm ?? {}, object.metadata.labels);
     for (const t of affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []) mergeLabelKeys(t, object.metadata.labels);
   }
-  for (const c of spec.topologySpreadConstraints ?? []) mergeLabelKeys(c, object.metadata.labels);
+  if (!lacks(ctx.release ?? NEWEST, "MatchLabelKeysInPodTopologySpreadSelectorMerge"))
+    for (const c of spec.topologySpreadConstraints ?? []) mergeLabelKeys(c, object.metadata.labels);
   applyAppArmorAnnotations(pod, object.metadata.annotations, ctx.warn);
 }
 

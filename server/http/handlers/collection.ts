@@ -17,7 +17,7 @@ import { watchCollection } from "./watch.js";
 export async function listOrWatch(call: ResourceCall): Promise<void> {
   const { kind, path } = call;
   const rendering = call.negotiate();
-  const query = listQuery(call.query, path.watch);
+  const query = listQuery(call.query, path.watch, call.server.services.kinds.release);
   if (query.watch && !(kind.verbs ?? ALL_VERBS).includes("watch")) throw notSupportedOn(resourceName(kind), "watch");
   const selection = selectionOf(kind, query.labelSelector, query.fieldSelector, path.name);
   if (query.watch) return watchCollection(call, rendering, query, selection);

@@ -67,6 +67,6 @@ async function postBelow(call: ResourceCall, connect: KindConnection, verb: stri
   const rendering = call.negotiate();
   const ctx = call.contextOf(writeQuery(query, "CreateOptions"));
   const posted = { ...kind, ...connect, printer: undefined } as Kind;
-  const body = auditObject(request, { ...posted, defaults: connect.defaults }, await decodeBody(request, undefined, posted, ctx, connect.accepts));
+  const body = auditObject(request, { ...posted, defaults: connect.defaults }, await decodeBody(request, undefined, posted, ctx, { accepts: connect.accepts }));
   return call.send(await post(body, target, ctx, services), rendering, posted);
 }

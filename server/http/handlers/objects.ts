@@ -23,7 +23,7 @@ async function write(call: ResourceCall, options: "CreateOptions" | "UpdateOptio
   const { kind, request, server, target } = call;
   const rendering = call.negotiate();
   const ctx = call.contextOf(writeQuery(call.query, options));
-  const object = auditObject(request, kind, await decodeBody(request, kind.schema, kind, ctx));
+  const object = auditObject(request, kind, await decodeBody(request, kind.schema, kind, ctx, { release: server.services.kinds.release }));
   return call.send(await verb(server.services, ctx, target, object), rendering);
 }
 

@@ -2,6 +2,7 @@ import { escaped } from "../../../apimachinery/gojson.js";
 import type { Kind } from "../../../kinds/kind.js";
 import { type Descriptions, descriptions } from "../../../kinds/schema/descriptions.js";
 import { KINDS } from "../../../kinds/registry.js";
+import { NEWEST, type Release } from "../../../kinds/releases/index.js";
 import { customRoutes, defineCustom } from "./custom.js";
 import { HASHES } from "./hashes.js";
 import type { OpenApiDocument, OpenApiOperation } from "./model.js";
@@ -41,6 +42,13 @@ interface DocumentOptions {
   readonly text?: Descriptions;
   /** The documents before a change: those of unchanged kinds are reused. */
   readonly before?: Documents | undefined;
+  readonly release?: Release;
+}
+
+/** What the definitions are made of, besides the facts. */
+interface DocumentSources {
+  readonly text: Descriptions;
+  readonly release: Release;
 }
 
 const nameOf = ({ group, version }: Pick<Kind, "group" | "version">): string => (group ? `apis/${group}/${version}` : `api/${version}`);
@@ -50,21 +58,27 @@ const routesOfVersion = (gv: GroupVersion, text: Descriptions): OpenApiOperation
     ? gv.kinds.flatMap((kind) => customRoutes(kind, text.parameter))
     : [versionRoute(`/${nameOf(gv)}`), ...gv.kinds.flatMap((kind) => routesOf(kind, text.parameter))];
 
-function documentOf(text: Descriptions, routes: readonly OpenApiOperation[], place: OpenApiScope, of: readonly Kind[] = [], custom = false): OpenApiDocument {
-  const schemas = new Schemas(place, text);
+function documentOf(
+  { text, release }: DocumentSources,
+  routes: readonly OpenApiOperation[],
+  place: OpenApiScope,
+  of: readonly Kind[] = [],
+  custom = false,
+): OpenApiDocument {
+  const schemas = new Schemas(place, text, release);
   for (const kind of of) if (!kind.schema.builtIn) defineCustom(kind, kind.schema, schemas, place.version, text);
   return place.version === 2 ? documentV2(routes, schemas) : documentV3(routes, schemas, custom);
 }
 
 /** The v3 document of a group version. It keeps no references to other data, because it may be used longer than the documents that it was made with. */
-function versionDocument(gv: GroupVersion, text: Descriptions): OpenApiDocument {
+function versionDocument(gv: GroupVersion, sources: DocumentSources): OpenApiDocument {
   // documents of custom resources list all versions of DeleteOptions in the scheme, other documents only those of their own group version
   const place: OpenApiScope = gv.custom ? { version: 3 } : { version: 3, group: gv.group, groupVersion: gv.version };
-  return documentOf(text, routesOfVersion(gv, text), place, gv.kinds, gv.custom);
+  return documentOf(sources, routesOfVersion(gv, sources.text), place, gv.kinds, gv.custom);
 }
 
-const customDocument = (gv: GroupVersion, text: Descriptions, now: Date): Rendered =>
-  renderSeldom(() => writeDocument(versionDocument(gv, text)), now, protobufV3);
+const customDocument = (gv: GroupVersion, sources: DocumentSources, now: Date): Rendered =>
+  renderSeldom(() => writeDocument(versionDocument(gv, sources)), now, protobufV3);
 
 const protobufV3 = (document: OpenApiDocument): Buffer => encode(V3_MESSAGES, "Document", document);
 const writeDocument = (document: OpenApiDocument): string => escaped(JSON.stringify(document));
@@ -86,7 +100,8 @@ const isWhole = ({ group, version, kinds }: GroupVersion): boolean =>
 
 /** The documents of these kinds in their current state. */
 export function documentsOf(kinds: readonly Kind[], options: DocumentOptions = {}): Documents {
-  const { now = () => new Date(), text = descriptions(), before } = options;
+  const { now = () => new Date(), text = descriptions(), before, release = NEWEST } = options;
+  const sources = { text, release };
   const groupVersions = new Map<string, GroupVersion>();
   for (const kind of kinds) {
     const name = nameOf(kind);
@@ -97,14 +112,14 @@ export function documentsOf(kinds: readonly Kind[], options: DocumentOptions = {
   groups.delete("");
 
   const builders = new Map<string, () => Rendered>();
-  const known = (name: string): string | undefined => (options.text ? undefined : HASHES[name]);
+  const known = (name: string): string | undefined => (options.text || release !== NEWEST ? undefined : HASHES[name]);
   const build = (name: string, document: () => OpenApiDocument, hash = known(name)): unknown =>
     builders.set(name, () => render(() => writeDocument(document()), now(), protobufV3, hash));
-  for (const [name, route] of Object.entries(ROOT_DOCUMENTS)) build(name, () => documentOf(text, [route], { version: 3 }));
-  for (const group of groups) build(`apis/${group}`, () => documentOf(text, [groupRoute(group)], { version: 3 }));
+  for (const [name, route] of Object.entries(ROOT_DOCUMENTS)) build(name, () => documentOf(sources, [route], { version: 3 }));
+  for (const group of groups) build(`apis/${group}`, () => documentOf(sources, [groupRoute(group)], { version: 3 }));
   for (const [name, gv] of groupVersions) {
-    if (gv.custom) builders.set(name, () => customDocument(gv, text, now()));
-    else build(name, () => versionDocument(gv, text), isWhole(gv) ? known(name) : undefined);
+    if (gv.custom) builders.set(name, () => customDocument(gv, sources, now()));
+    else build(name, () => versionDocument(gv, sources), isWhole(gv) ? known(name) : undefined);
   }
 
   const kindsOf = (name: string): readonly Kind[] => (name === "v2" ? kinds : (groupVersions.get(name)?.kinds ?? []));
@@ -132,7 +147,7 @@ export function documentsOf(kinds: readonly Kind[], options: DocumentOptions = {
           ...[...groups].map(groupRoute),
           ...[...groupVersions.values()].flatMap((gv) => routesOfVersion(gv, text)),
         ];
-        return renderV2(documentOf(text, routes, { version: 2 }, kinds), now());
+        return renderV2(documentOf(sources, routes, { version: 2 }, kinds), now());
       }),
   };
 }

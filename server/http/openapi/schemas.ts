@@ -1,3 +1,4 @@
+import { NEWEST, type Release } from "../../../kinds/releases/index.js";
 import { type FieldFact, type StructFact, structFact, type TypeRef } from "../../../kinds/schema/index.js";
 import type { OpenApiDocument, Payload } from "./model.js";
 import { SCHEME_VERSIONS, SERVERS_ONLY } from "./scheme.js";
@@ -65,6 +66,7 @@ export class Schemas {
   constructor(
     private readonly place: OpenApiScope,
     private readonly text: SchemaText,
+    readonly release: Release = NEWEST,
   ) {
     this.prefix = place.version === 2 ? "#/definitions/" : "#/components/schemas/";
   }
@@ -106,10 +108,10 @@ export class Schemas {
     this.found.set(name, doc);
     if (description) doc.description = description;
     doc.type = "object";
-    const required = struct.fields.filter((f) => f.required).map((f) => f.name);
+    const fields = struct.fields.filter((field) => !this.release.unknownFields[name]?.includes(field.name));
+    const required = fields.filter((f) => f.required).map((f) => f.name);
     if (required.length) doc.required = required;
-    if (struct.fields.length)
-      doc.properties = Object.fromEntries([...struct.fields].sort((a, b) => (a.name < b.name ? -1 : 1)).map((f) => [f.name, this.property(name, f)]));
+    if (fields.length) doc.properties = Object.fromEntries(fields.sort((a, b) => (a.name < b.name ? -1 : 1)).map((f) => [f.name, this.property(name, f)]));
     const gvk = this.groupVersionKinds(name, struct);
     if (gvk) doc["x-kubernetes-group-version-kind"] = gvk;
     if (struct.mapType) doc["x-kubernetes-map-type"] = struct.mapType;

@@ -1,6 +1,6 @@
 import { type OpenApiDocument, operationId, type Param, pathsOf, type OpenApiOperation } from "./model.js";
 import type { Schemas } from "./schemas.js";
-import { INFO } from "./v3.js";
+import { infoOf } from "./v3.js";
 
 /** The order of keys matters, because the names of shared parameters contain a hash of them. */
 function parameter(param: Param): OpenApiDocument {
@@ -97,7 +97,7 @@ export function documentV2(routes: readonly OpenApiOperation[], schemas: Schemas
   );
   return {
     swagger: "2.0",
-    info: INFO,
+    info: infoOf(schemas),
     paths,
     definitions: schemas.all(),
     parameters: shared.all(),

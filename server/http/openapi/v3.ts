@@ -1,7 +1,7 @@
 import { type OpenApiDocument, operationId, type Param, pathsOf, type OpenApiOperation } from "./model.js";
 import type { Schemas } from "./schemas.js";
 
-export const INFO: OpenApiDocument = { title: "Kubernetes", version: "1.36" };
+export const infoOf = ({ release }: Schemas): OpenApiDocument => ({ title: "Kubernetes", version: release.version });
 const CUSTOM_INFO: OpenApiDocument = { title: "Kubernetes CRD Swagger", version: "v0.1.0" };
 const SECURITY: OpenApiDocument = { BearerToken: { type: "apiKey", description: "Bearer Token authentication", name: "authorization", in: "header" } };
 
@@ -42,7 +42,7 @@ export function documentV3(routes: readonly OpenApiOperation[], schemas: Schemas
   const definitions = schemas.all();
   return {
     openapi: "3.0.0",
-    info: custom ? CUSTOM_INFO : INFO,
+    info: custom ? CUSTOM_INFO : infoOf(schemas),
     paths,
     components: { ...(Object.keys(definitions).length ? { schemas: definitions } : {}), ...(custom ? {} : { securitySchemes: SECURITY }) },
   };

@@ -1,4 +1,5 @@
 import type { PodSecuritySettings } from "../../../kinds/podsecurity/settings.js";
+import { lacks, type Release } from "../../../kinds/releases/index.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** The plugins in `--enable-admission-plugins` and `--disable-admission-plugins`. */
@@ -84,3 +85,14 @@ export const isOn = (name: string, { enable = [], disable = [] }: AdmissionSwitc
 /** The enabled plugins. Those that are a part of upstream's server, and not one of its plugins, cannot be disabled. */
 export const selectPlugins = (plugins: readonly AdmissionPlugin[], switches: AdmissionSwitches = {}): readonly AdmissionPlugin[] =>
   plugins.filter(({ name }) => !isKnown(name) || isOn(name, switches));
+
+/** Plugins that do nothing without a feature gate. */
+const GATES: Readonly<Record<string, string>> = {
+  PodTopologyLabels: "PodTopologyLabelsAdmission",
+  NodeDeclaredFeatureValidator: "NodeDeclaredFeatures",
+  MutatingAdmissionPolicy: "MutatingAdmissionPolicy",
+};
+
+/** The plugins that work in a version of Kubernetes. */
+export const pluginsIn = (release: Release, plugins: readonly AdmissionPlugin[]): readonly AdmissionPlugin[] =>
+  plugins.filter(({ name }) => !lacks(release, GATES[name] ?? ""));

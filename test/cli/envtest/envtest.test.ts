@@ -106,6 +106,14 @@ describe("a control plane for envtest", () => {
     expect(await there.stop()).toEqual([0, 0]);
     expect([there.stderr(), there.pids.filter(isAlive)]).toEqual(["", []]);
   });
+  it("is the version of Kubernetes that its folder was made for", async () => {
+    const older = path.join(dir, "older");
+    expect((await run(["envtest-assets", older, "--kubernetes-version", "1.32"])).stderr).toContain("mockube has the versions 1.33, 1.34, 1.35, 1.36");
+    await run(["envtest-assets", older, "--kubernetes-version", "1.33"]);
+    const there = await startSuite(older, certificates, [`--token-auth-file=${dir}/tokens`], { TMPDIR: dir });
+    expect((await there.ask("GET", "/version")).body.minor).toBe("33");
+    expect(await there.stop()).toEqual([0, 0]);
+  });
   it("has its objects when it is started again on the same folder", async () => {
     const env = { DATA_DIR: path.join(dir, "data") };
     const first = await suite([], env);

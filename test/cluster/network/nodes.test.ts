@@ -75,6 +75,22 @@ describe("nodes/proxy: a kubelet answers", () => {
     );
   });
 
+  it("/stats/summary says what pods have on the node's disk", async () => {
+    const { cluster } = wired;
+    const main = { name: "main", image: "busybox", command: ["sleep", "infinity"], volumeMounts: [{ name: "cache", mountPath: "/cache" }] };
+    await cluster.apply(pod("writer", { volumes: [{ name: "cache", emptyDir: {} }], containers: [main] }));
+    await cluster.wait("pod/writer", "ready");
+    await cluster.exec("pod/writer", ["sh", "-c", "head -c 3000 /dev/zero > /cache/file; head -c 50000 /dev/zero > /tmp/file; echo line > /proc/1/fd/1"]);
+    const { node, pods } = (await ask("/stats/summary")).body;
+    const own = pods.find((one: { podRef: { name: string } }) => one.podRef.name === "writer");
+    const [{ rootfs, logs }] = own.containers;
+    expect(own.volume).toMatchObject([{ name: "cache", usedBytes: 3000 }]);
+    expect([rootfs.usedBytes >= 50_000, logs.usedBytes > 0]).toEqual([true, true]);
+    expect(own["ephemeral-storage"].usedBytes).toBe(3000 + rootfs.usedBytes + logs.usedBytes);
+    expect(node.fs.usedBytes).toBeGreaterThanOrEqual(own["ephemeral-storage"].usedBytes);
+    expect([node.fs.capacityBytes, node.fs.availableBytes + node.fs.usedBytes]).toEqual([2 ** 40, 2 ** 40]);
+  });
+
   it("/stats/summary and /metrics say how full volumes are", async () => {
     const { cluster } = wired;
     const size = { accessModes: ["ReadWriteMany"], storageClassName: "" };

@@ -5,6 +5,8 @@ import { stringify } from "../../../codec/encode.js";
 import { parseJson } from "../../../codec/json.js";
 import { sortedDeep } from "../../../codec/specials.js";
 import { isObject } from "../../../../kinds/gofmt.js";
+import { valueAt, withoutFields } from "../../../../kinds/releases/fields.js";
+import { NEWEST, type Release } from "../../../../kinds/releases/index.js";
 import { bareName } from "../../../../kinds/schema/index.js";
 import { type ApiError, badRequest, bareError, custom } from "../../../errors.js";
 import { compare } from "./compare.js";
@@ -38,6 +40,8 @@ export interface ApplyContext extends WriteContext {
   /** The applied configuration as decoded, without defaults. */
   readonly patchObject: KubeObject;
   readonly force?: boolean;
+  /** The version of Kubernetes, which may not know all fields. Absent: the newest. */
+  readonly release?: Release;
 }
 
 export interface Applied {
@@ -121,12 +125,19 @@ function hasManagedFields({ metadata }: KubeObject): boolean {
   return Array.isArray(entries) && entries.every(isObject);
 }
 
+/** Tells the fields of the configuration that an older version of Kubernetes does not have. */
+function unknownTo({ release = NEWEST, schema, patchObject }: ApplyContext): ((object: object, name: string) => boolean) | undefined {
+  if (release === NEWEST) return undefined;
+  const { removed } = withoutFields(release.unknownFields, schema, patchObject);
+  return (object, name) => removed.some((steps) => steps.at(-1) === name && valueAt(patchObject, steps.slice(0, -1)) === object);
+}
+
 /** Merges the configuration and updates ownership once. Returns undefined when the object does not change. If it fails, `state.managed` is unchanged. */
 function attempt(context: ApplyContext, type: MergeType, state: ApplyState, force: boolean): KubeObject | undefined {
   const { patchObject, apiVersion } = context;
   if (hasManagedFields(patchObject)) throw badRequest("metadata.managedFields must be nil");
   const plain = withoutViews(type);
-  const findings = validate(plain, patchObject, false);
+  const findings = validate(plain, patchObject, false, unknownTo(context));
   if (findings.length) throw bareError(`failed to create typed patch object (${subject(patchObject)}): ${printFindings(findings)}`);
   const wrong = findTypeMismatches(type, state.live);
   if (wrong.length) throw bareError(`failed to create typed live object (${subject(state.live)}): ${printFindings(wrong)}`);

@@ -70,14 +70,20 @@ export function printFindings(findings: readonly TypeFinding[]): string {
   return texts.length === 1 ? (texts[0] as string) : ["errors:", ...texts.map((t) => `  ${t}`)].join("\n");
 }
 
+interface TypeRules {
+  readonly allowDuplicates: boolean;
+  /** Whether this field of an object counts as unknown, although its type has it. */
+  isUndeclared?(object: object, name: string): boolean;
+}
+
 /** Checks a value against its type. Source: typed/validate.go; clients of apply get these texts. */
-export function validate(type: MergeType, v: unknown, allowDuplicates: boolean): TypeFinding[] {
+export function validate(type: MergeType, v: unknown, allowDuplicates: boolean, isUndeclared?: TypeRules["isUndeclared"]): TypeFinding[] {
   const out: TypeFinding[] = [];
-  check(type, v, "", allowDuplicates, out);
+  check(type, v, "", { allowDuplicates, isUndeclared }, out);
   return out;
 }
 
-function check(type: MergeType, v: unknown, path: string, allowDuplicates: boolean, out: TypeFinding[]): void {
+function check(type: MergeType, v: unknown, path: string, rules: TypeRules, out: TypeFinding[]): void {
   switch (pick(type, v)) {
     case "scalar": {
       const message = checkScalar(type.scalar as MergeScalar, v);
@@ -87,7 +93,7 @@ function check(type: MergeType, v: unknown, path: string, allowDuplicates: boole
     case "list":
       if (v === null || v === undefined) return;
       if (!Array.isArray(v)) out.push({ path, message: `expected list, got &{${goPlain(v)}}` });
-      else checkItems(type.list as ListType, v, path, allowDuplicates, out);
+      else checkItems(type.list as ListType, v, path, rules, out);
       return;
     case "map": {
       if (v === null || v === undefined) return;
@@ -99,18 +105,18 @@ function check(type: MergeType, v: unknown, path: string, allowDuplicates: boole
       for (const [name, child] of Object.entries(v)) {
         if (child === undefined) continue;
         const of = fieldType(map, name);
-        if (!of) {
+        if (!of || rules.isUndeclared?.(v, name)) {
           out.push({ path: `${path}.${name}`, message: "field not declared in schema" });
           return;
         }
         // most values are valid scalars, so their paths are not computed
-        if (typeof child === "object" || !of.scalar || checkScalar(of.scalar, child)) check(of, child, `${path}.${name}`, allowDuplicates, out);
+        if (typeof child === "object" || !of.scalar || checkScalar(of.scalar, child)) check(of, child, `${path}.${name}`, rules, out);
       }
     }
   }
 }
 
-function checkItems(list: ListType, items: readonly unknown[], path: string, allowDuplicates: boolean, out: TypeFinding[]): void {
+function checkItems(list: ListType, items: readonly unknown[], path: string, rules: TypeRules, out: TypeFinding[]): void {
   const seen = new Set<string>();
   for (let i = 0; i < items.length; i++) {
     let printed = `[${i}]`;
@@ -123,10 +129,10 @@ function checkItems(list: ListType, items: readonly unknown[], path: string, all
         return;
       }
       printed = printElement(pe);
-      if (seen.has(pe) && !allowDuplicates) out.push({ path, message: `duplicate entries for key ${printed}` });
+      if (seen.has(pe) && !rules.allowDuplicates) out.push({ path, message: `duplicate entries for key ${printed}` });
       seen.add(pe);
     }
-    check(list.of, items[i], path + printed, allowDuplicates, out);
+    check(list.of, items[i], path + printed, rules, out);
   }
 }
 

@@ -1,0 +1,86 @@
+/** Sockets in another network namespace. Only a process there can open them, so a short-lived one does, and hands them to mockube. */
+import { type ChildProcess, spawn } from "node:child_process";
+import type { Socket as DatagramSocket } from "node:dgram";
+import type { Server, Socket } from "node:net";
+import type { NamespaceTools } from "./tools.js";
+
+/** A program for `node -e`. A handed-over server still accepts connections here until it is closed; a connection must not be read here. */
+const SCRIPT = `
+const { connect, createServer } = require("node:net");
+process.on("message", ({ id, what, port, address }) => {
+  const fail = ({ code }) => process.send({ id, code });
+  if (what === "listen") {
+    const server = createServer().on("error", fail);
+    server.listen(port, address, () => process.send({ id }, server, () => server.close()));
+  } else if (what === "bind") {
+    const socket = require("node:dgram").createSocket("udp4").on("error", fail);
+    socket.bind(port, address, () => process.send({ id }, socket, () => socket.close()));
+  } else {
+    const socket = connect(port, address, () => process.send({ id }, socket));
+    socket.on("error", fail).pause();
+  }
+});
+process.on("disconnect", () => process.exit());
+`;
+/** How long the process waits for another connection: its start takes longer than to connect. */
+const IDLE_MS = 5000;
+
+interface DoormanAnswer {
+  readonly id: number;
+  readonly code?: string;
+}
+
+/** The address is 127.0.0.1 by default. Errors: the system's. */
+export interface Doorman {
+  listen(port: number, address?: string): Promise<Server>;
+  /** Opens a UDP port. */
+  bind(port: number, address?: string): Promise<DatagramSocket>;
+  connect(port: number, address?: string): Promise<Socket>;
+  /** Ends the process. The next question starts it again. */
+  close(): void;
+}
+
+/** `owner`: a process in the namespace. */
+export function createDoorman({ nsenter }: NamespaceTools, owner: number, idleMs = IDLE_MS): Doorman {
+  const waiting = new Map<number, (answer: Omit<DoormanAnswer, "id">, handle?: unknown) => void>();
+  let child: ChildProcess | undefined;
+  let timer: NodeJS.Timeout | undefined;
+  let last = 0;
+
+  function close(): void {
+    if (child?.connected) child.disconnect();
+    child = undefined;
+    clearTimeout(timer);
+    for (const answer of waiting.values()) answer({ code: "ECONNABORTED" });
+  }
+  function start(): ChildProcess {
+    const started = spawn(nsenter, [`--target=${owner}`, "--user", "--net", "--preserve-credentials", process.execPath, "-e", SCRIPT], {
+      cwd: "/",
+      env: {},
+      stdio: ["ignore", "ignore", "ignore", "ipc"],
+      detached: true,
+    });
+    started.on("message", ({ id, code }: DoormanAnswer, handle) => waiting.get(id)?.({ code }, handle));
+    started.on("error", () => {});
+    started.on("close", () => child === started && close());
+    return started;
+  }
+  /** Asks for one socket. */
+  const asking =
+    <T>(what: "listen" | "bind" | "connect") =>
+    (port: number, address = "127.0.0.1"): Promise<T> => {
+      clearTimeout(timer);
+      child ??= start();
+      const id = ++last;
+      child.send({ id, what, port, address });
+      return new Promise((resolve, reject) => {
+        waiting.set(id, ({ code }, handle) => {
+          waiting.delete(id);
+          if (waiting.size === 0 && child) timer = setTimeout(close, idleMs).unref();
+          if (code) reject(Object.assign(new Error(`port ${port} of the sandbox: ${code}`), { code }));
+          else resolve(handle as T);
+        });
+      });
+    };
+  return { listen: asking("listen"), bind: asking("bind"), connect: asking("connect"), close };
+}

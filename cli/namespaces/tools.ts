@@ -1,0 +1,35 @@
+/** The programs of the machine that make namespaces. They are in each usual Linux: in util-linux and iproute2. */
+import { accessSync, constants, statSync } from "node:fs";
+import path from "node:path";
+
+/** Not every user has the last two on the PATH. */
+export const TOOL_PATH = [process.env.PATH, "/usr/sbin", "/sbin"].join(":");
+const ALWAYS_NEEDED = ["nsenter", "unshare", "mount", "pivot_root"] as const;
+
+type FurtherTool = "setpriv" | "prlimit" | "umount" | "ip";
+
+export type NamespaceTools<More extends FurtherTool = never> = Readonly<Record<(typeof ALWAYS_NEEDED)[number] | More, string>>;
+export type SandboxTools = NamespaceTools<FurtherTool>;
+
+/** The path of a program in these folders. */
+export function findProgram(name: string, folders: string): string | undefined {
+  return folders
+    .split(":")
+    .filter((folder) => path.isAbsolute(folder))
+    .map((folder) => path.join(folder, name))
+    .find((file) => {
+      try {
+        accessSync(file, constants.X_OK);
+        return statSync(file).isFile();
+      } catch {
+        return false;
+      }
+    });
+}
+
+/** The paths of the programs; a string names those that are missing. */
+export function findTools<More extends FurtherTool>(more: readonly More[]): NamespaceTools<More> | string {
+  const found = [...ALWAYS_NEEDED, ...more].map((name) => [name, findProgram(name, TOOL_PATH)] as const);
+  const missing = found.filter(([, file]) => !file).map(([name]) => name);
+  return missing.length > 0 ? missing.join(", ") : (Object.fromEntries(found) as NamespaceTools<More>);
+}

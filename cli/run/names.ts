@@ -1,0 +1,45 @@
+/** Answers the DNS questions of a process that has the pod's network: with the cluster's DNS, and for other names with the resolver of this machine. */
+import { lookup } from "node:dns/promises";
+import { parseAddress } from "../../dns/wire/address.js";
+import { finish, receive } from "../../dns/wire/message.js";
+import { emptyAnswer, nameOf, RCODE, TYPE } from "../../dns/wire/records.js";
+
+/** The name of this machine, as `host.docker.internal` is in Docker. */
+export const MACHINE_NAME = "host.mockube.internal";
+/** The address of this machine, and the pod's gateway. Calico uses the same one. */
+export const MACHINE_ADDRESS = "169.254.1.1";
+
+const TTL = 5;
+
+export interface RunNames {
+  answer(question: Buffer): Promise<Buffer | undefined>;
+  /** Whether the address is one that the resolver of this machine has named. */
+  isOutside(address: string): boolean;
+}
+
+/** `search`: the domains that the pod's resolver appends to names. */
+export function createNames(askCluster: (question: Buffer) => Promise<Buffer | undefined>, search: readonly string[]): RunNames {
+  const outside = new Set<string>();
+
+  async function addressesOf(name: string): Promise<string[]> {
+    if (name === MACHINE_NAME) return [MACHINE_ADDRESS];
+    const found = await lookup(name, { all: true, family: 4 }).catch(() => []);
+    for (const { address } of found) outside.add(address);
+    return found.map(({ address }) => (address.startsWith("127.") ? MACHINE_ADDRESS : address));
+  }
+
+  return {
+    isOutside: (address) => outside.has(address),
+    async answer(question) {
+      const query = receive(question, "udp4")?.query;
+      const inner = await askCluster(question);
+      const name = nameOf(query?.question.labels ?? []).toLowerCase();
+      const isUnknown = !inner || (inner[3] & 15) === RCODE.NXDOMAIN;
+      if (!query || !isUnknown || search.some((domain) => name.endsWith(`.${domain}`))) return inner;
+      const addresses = (await addressesOf(name)).flatMap((address) => parseAddress(address) ?? []);
+      if (addresses.length === 0) return inner;
+      const answers = query.question.type === TYPE.A ? addresses.map((address) => ({ name, ttl: TTL, data: { type: TYPE.A, address } })) : [];
+      return finish(query, emptyAnswer(RCODE.NOERROR, { ra: true, answers }));
+    },
+  };
+}

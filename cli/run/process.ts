@@ -1,0 +1,45 @@
+/** The user's process. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { constants } from "node:os";
+import path from "node:path";
+import { CliError } from "../errors.js";
+import { findProgram } from "../namespaces/tools.js";
+
+export interface UserProcess {
+  /** The exit code, after all output. */
+  readonly exited: Promise<number>;
+  /** Also reaches the processes that it has started, such as the program of `go run`. */
+  signal(signal: NodeJS.Signals): void;
+}
+
+/** The command with the path of its program, so that a wrong name is told before a pod is replaced. */
+export function withProgram([name = "", ...args]: readonly string[]): readonly string[] {
+  if (process.platform === "win32") return [name, ...args];
+  const program = name.includes("/") ? findProgram(path.basename(name), path.resolve(path.dirname(name))) : findProgram(name, process.env.PATH ?? "");
+  if (!program) throw new CliError(`${name}: command not found`, 127);
+  return [program, ...args];
+}
+
+/** Its output goes to this terminal, and to `hear`. */
+export function startProcess(
+  [program, ...args]: readonly string[],
+  env: NodeJS.ProcessEnv,
+  hear: (stream: "stdout" | "stderr", bytes: Buffer) => void,
+): UserProcess {
+  const hasGroups = process.platform !== "win32";
+  // in a group of its own: Ctrl-C would reach it twice otherwise, and controller-runtime gives up its clean stop at a second signal
+  const child = spawn(program, args, { env, stdio: ["inherit", "pipe", "pipe"], detached: hasGroups });
+  for (const stream of ["stdout", "stderr"] as const) child[stream].on("data", (bytes: Buffer) => hear(stream, bytes)).pipe(process[stream], { end: false });
+  const signal = (name: NodeJS.Signals): void => {
+    try {
+      if (child.pid !== undefined) process.kill(hasGroups ? -child.pid : child.pid, name);
+    } catch {
+      // all have ended
+    }
+  };
+  // as in a container, nothing outlives the first process
+  child.on("exit", () => signal("SIGKILL"));
+  const exited = once(child, "close").then(([code, by]) => code ?? 128 + constants.signals[by as NodeJS.Signals]);
+  return { exited, signal };
+}

@@ -1,0 +1,35 @@
+/** Describes a container for the process that stands for it. Pure. */
+import type { Pod } from "../../controllers/runtime/api.js";
+import type { Container } from "../../kinds/schema/api/core.v1.js";
+import { portOf } from "../../kubelet/ports.js";
+import type { ContainerConfig, Mount, VolumeFile } from "../../programs/container.js";
+import type { RunContainer, RunFile, RunMount } from "./messages.js";
+
+export const runFiles = (files: readonly VolumeFile[]): RunFile[] =>
+  files.map(({ path, mode, content }) => ({ path, mode, content: Buffer.from(content).toString("base64") }));
+
+function runMount({ path, subPath, source }: Mount): RunMount {
+  if (source.kind === "files") return { path, subPath, kind: "files", files: runFiles(source.files()) };
+  if (source.kind === "folder") return { path, subPath, kind: "folder", folder: source.folder };
+  return source.kind === "file" ? { path, kind: "file", content: source.content() } : { path, kind: "image" };
+}
+
+/** The TCP ports in the container's list, its probes and its hooks. */
+function namedPorts(container: Container): number[] {
+  const { ports = [], startupProbe, readinessProbe, livenessProbe, lifecycle } = container;
+  const probes = [startupProbe, readinessProbe, livenessProbe];
+  const asked = [...probes, lifecycle?.postStart, lifecycle?.preStop].map((handler) => handler && portOf(container, handler));
+  const listed = ports.flatMap(({ containerPort, protocol = "TCP" }) => (protocol === "TCP" ? [containerPort] : []));
+  return [...new Set([...listed, ...asked, ...probes.map((probe) => probe?.grpc?.port)])].filter((port) => port !== undefined);
+}
+
+export const runContainer = (pod: Pod, container: Container, { command = [], args = [], env, hostname, address, mounts }: ContainerConfig): RunContainer => ({
+  pod: pod.metadata.name ?? "",
+  command,
+  args,
+  env: Object.fromEntries(env),
+  hostname,
+  address,
+  mounts: mounts.map(runMount),
+  ports: namedPorts(container),
+});

@@ -1,0 +1,83 @@
+/** What `mockube run` and the cluster tell each other over their connection: JSON, one message on each line. */
+import { createInterface } from "node:readline";
+import type { Duplex } from "node:stream";
+
+/** A file of a volume. `content` is in base64. */
+export interface RunFile {
+  readonly path: string;
+  readonly mode: number;
+  readonly content: string;
+}
+
+export type RunMount = { readonly path: string; readonly subPath?: string } & (
+  | { readonly kind: "files"; readonly files: readonly RunFile[] }
+  /** A folder or a file on the machine of the cluster. */
+  | { readonly kind: "folder"; readonly folder: string }
+  /** A file that the kubelet writes, such as `/etc/resolv.conf`. */
+  | { readonly kind: "file"; readonly content: string }
+  | { readonly kind: "image" }
+);
+
+/** The container that the process stands for. */
+export interface RunContainer {
+  readonly pod: string;
+  readonly command: readonly string[];
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly hostname: string;
+  readonly address: string;
+  readonly mounts: readonly RunMount[];
+  /** The ports that the container names. */
+  readonly ports: readonly number[];
+}
+
+/** `start` numbers the starts of the process, so that a late message about one start does not count for the next. */
+export type ToProcess =
+  | { readonly type: "hello"; readonly run: string }
+  | { readonly type: "start"; readonly start: number; readonly container: RunContainer }
+  | { readonly type: "files"; readonly mount: number; readonly files: readonly RunFile[] }
+  | { readonly type: "signal"; readonly start: number; readonly signal: "SIGTERM" | "SIGKILL" }
+  /** A client wants a port of the pod. The answer is a request for `run/accept`, or `refused`. `isNamed`: the container or a Service names the port. */
+  | { readonly type: "connect"; readonly id: number; readonly port: number; readonly isNamed: boolean }
+  /** The ports of all Services and their endpoints. */
+  | { readonly type: "ports"; readonly ports: readonly number[] }
+  /** A DNS message in base64; absent where no answer has come. */
+  | { readonly type: "answer"; readonly id: number; readonly message?: string | undefined };
+
+export type FromProcess =
+  /** `bytes` is in base64. */
+  | { readonly type: "output"; readonly start: number; readonly stream: "stdout" | "stderr"; readonly bytes: string }
+  /** `isLast`: `mockube run` ends, too. */
+  | { readonly type: "exit"; readonly start: number; readonly code: number; readonly isLast: boolean }
+  | { readonly type: "refused"; readonly id: number }
+  | { readonly type: "ask"; readonly id: number; readonly message: string };
+
+/** Returns the function that sends. A message that cannot be handled ends the connection. */
+export function exchangeMessages<In, Out>(connection: Duplex, hear: (message: In) => void): (message: Out) => void {
+  const lines = createInterface({ input: connection });
+  lines.on("error", () => connection.destroy());
+  lines.on("close", () => connection.destroy());
+  lines.on("line", (line) => {
+    try {
+      hear(JSON.parse(line));
+    } catch {
+      connection.destroy();
+    }
+  });
+  return (message) => void (connection.writable && connection.write(`${JSON.stringify(message)}\n`));
+}
+
+/** Passes on the bytes and the end of each connection to the other. */
+export function splice(one: Duplex, other: Duplex): void {
+  for (const [from, to] of [
+    [one, other],
+    [other, one],
+  ]) {
+    from.allowHalfOpen = true;
+    from.on("error", () => from.destroy());
+    // after a clean end, the other side still has bytes to send
+    from.on("close", () => (from.readableEnded ? to.end(() => to.destroy()) : to.destroy()));
+    from.pipe(to);
+  }
+  if (one.destroyed || other.destroyed) for (const each of [one, other]) each.destroy();
+}

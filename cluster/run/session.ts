@@ -1,0 +1,177 @@
+/**
+ * One `mockube run`, as the cluster sees it. Each pod of the workload runs a program that passes connections on to the user's process. One of them also owns
+ * the process: the process has that pod's variables and files, writes into its log, and gets its signals. When this pod stops, the newest other one takes over.
+ */
+import type { Duplex } from "node:stream";
+import type { Pod } from "../../controllers/runtime/api.js";
+import type { Container } from "../../kinds/schema/api/core.v1.js";
+import type { ContainerConfig, StandIn } from "../../programs/container.js";
+import type { NetworkStack, Process } from "../../programs/program.js";
+import { runContainer, runFiles } from "./container.js";
+import { exchangeMessages, type FromProcess, type RunContainer, splice, type ToProcess } from "./messages.js";
+
+export interface SessionOptions {
+  readonly id: string;
+  /** The ports of the Services that select the pod, as the pod has them. */
+  targetPorts(pod: Pod): readonly number[];
+  /** The ports of all Services and their endpoints. Absent: the process has no network of its own. */
+  clusterPorts?(): readonly number[];
+  onEnd(): void;
+}
+
+/** A running container of the workload. */
+interface RunMember {
+  readonly pod: Pod;
+  readonly container: Container;
+  readonly config: ContainerConfig;
+  readonly process: Process;
+  /** Ends its program with this exit code. */
+  end(code: number): void;
+}
+
+interface ProcessOwner extends RunMember {
+  readonly start: number;
+  readonly told: RunContainer;
+  /** The files of each mount as they were last sent. */
+  readonly sent: unknown[];
+}
+
+/** How often (real time) changes of files and ports are looked for. */
+const LOOK_MS = 1000;
+const KILLED = 128 + 9;
+
+const filesOf = ({ mounts }: ContainerConfig) => mounts.map(({ source }) => (source.kind === "files" ? source.files() : undefined));
+
+export class RunSession {
+  private readonly send: (message: ToProcess) => void;
+  private readonly members = new Set<RunMember>();
+  /** Clients that wait for the process to accept them. */
+  private readonly knocking = new Map<number, (tunnel: Duplex | undefined) => void>();
+  private readonly timer = setInterval(() => this.look(), LOOK_MS).unref();
+  private owner: ProcessOwner | undefined;
+  private last = 0;
+  private sentPorts = "";
+  private isOver = false;
+
+  constructor(
+    connection: Duplex,
+    private readonly options: SessionOptions,
+  ) {
+    this.send = exchangeMessages<FromProcess, ToProcess>(connection, (message) => this.hear(message));
+    connection.on("close", () => this.end(KILLED));
+    this.send({ type: "hello", run: options.id });
+  }
+
+  /** The network of the pod that owns the process. */
+  get network(): NetworkStack | undefined {
+    return this.owner?.process.machine.network;
+  }
+
+  /** The program of a container. */
+  standIn(pod: Pod, container: Container): StandIn {
+    return (config) => async (process) => {
+      if (this.isOver) return 0;
+      let end = (_: number): void => {};
+      const ended = new Promise<number>((resolve) => {
+        end = resolve;
+      });
+      const member: RunMember = { pod, container, config, process, end };
+      const isOwner = (): boolean => this.owner?.process === process;
+      process.on("TERM", () => (isOwner() ? this.signal("SIGTERM") : end(0)));
+      const stopRelay = process.machine.network.relay((port) => this.knock(port));
+      this.members.add(member);
+      this.chooseOwner();
+      try {
+        return await process.until(ended);
+      } finally {
+        stopRelay();
+        this.members.delete(member);
+        // the kubelet has killed the container
+        if (isOwner()) {
+          this.signal("SIGKILL");
+          this.owner = undefined;
+        }
+        this.chooseOwner();
+      }
+    };
+  }
+
+  /** Returns the function that takes the tunnel for a waiting client; undefined if there is no such client. */
+  accepted(id: number): ((tunnel: Duplex) => void) | undefined {
+    const waiting = this.knocking.get(id);
+    this.knocking.delete(id);
+    return waiting;
+  }
+
+  private chooseOwner(): void {
+    const newest = [...this.members].at(-1);
+    if (this.owner || this.isOver || !newest) return;
+    const told = runContainer(newest.pod, newest.container, newest.config);
+    this.owner = { ...newest, start: ++this.last, told, sent: filesOf(newest.config) };
+    this.tellPorts();
+    this.send({ type: "start", start: this.owner.start, container: told });
+  }
+
+  private signal(signal: "SIGTERM" | "SIGKILL"): void {
+    if (this.owner) this.send({ type: "signal", start: this.owner.start, signal });
+  }
+
+  private async knock(port: number): Promise<((connection: Duplex) => void) | undefined> {
+    const { owner } = this;
+    if (!owner) return undefined;
+    const id = ++this.last;
+    this.send({ type: "connect", id, port, isNamed: owner.told.ports.includes(port) || this.options.targetPorts(owner.pod).includes(port) });
+    const tunnel = await new Promise<Duplex | undefined>((resolve) => this.knocking.set(id, resolve));
+    return tunnel && ((connection) => splice(connection, tunnel));
+  }
+
+  private hear(message: FromProcess): void {
+    const { owner } = this;
+    if (message.type === "refused") {
+      this.knocking.get(message.id)?.(undefined);
+      this.knocking.delete(message.id);
+    } else if (message.type === "ask") void this.answer(message.id, Buffer.from(message.message, "base64"));
+    else if (owner?.start !== message.start) return;
+    else if (message.type === "output") owner.process[message.stream].write(Buffer.from(message.bytes, "base64")).catch(() => {});
+    else if (message.isLast) this.end(message.code | 0);
+    else {
+      this.owner = undefined;
+      for (const member of this.members) if (member.process === owner.process) this.members.delete(member);
+      owner.end(message.code | 0);
+    }
+  }
+
+  private async answer(id: number, question: Buffer): Promise<void> {
+    const answer = await this.network?.ask(question).catch(() => undefined);
+    // the process connects as soon as it knows the address
+    this.tellPorts();
+    this.send({ type: "answer", id, message: answer && Buffer.from(answer).toString("base64") });
+  }
+
+  private tellPorts(): void {
+    const ports = this.options.clusterPorts?.() ?? [];
+    if (String(ports) !== this.sentPorts) this.send({ type: "ports", ports });
+    this.sentPorts = String(ports);
+  }
+
+  private look(): void {
+    const { owner } = this;
+    if (!owner) return;
+    this.tellPorts();
+    for (const [mount, files] of filesOf(owner.config).entries()) {
+      if (files && files !== owner.sent[mount]) this.send({ type: "files", mount, files: runFiles(files) });
+      owner.sent[mount] = files;
+    }
+  }
+
+  /** All containers end, and the kubelet starts them again as simulated ones. `code`: that of the process. */
+  private end(code: number): void {
+    if (this.isOver) return;
+    this.isOver = true;
+    clearInterval(this.timer);
+    this.options.onEnd();
+    for (const refuse of this.knocking.values()) refuse(undefined);
+    for (const member of this.members) member.end(member.process === this.owner?.process ? code : 0);
+    this.owner = undefined;
+  }
+}

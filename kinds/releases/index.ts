@@ -1,0 +1,41 @@
+/** The versions of Kubernetes that a cluster can be. Code never compares their numbers: it asks for a fact, such as a feature gate. */
+import { OLDER_RELEASES } from "./facts.js";
+import type { ReleaseFacts } from "./types.js";
+
+const NEWEST_VERSION = "1.36";
+
+export type KubernetesVersion = keyof typeof OLDER_RELEASES | typeof NEWEST_VERSION;
+
+export interface Release extends ReleaseFacts {
+  readonly version: KubernetesVersion;
+}
+
+export const NEWEST: Release = {
+  version: NEWEST_VERSION,
+  gitVersion: "v1.36.3",
+  goVersion: "go1.26.0",
+  missingResources: [],
+  unknownFields: {},
+  disabledFields: {},
+  missingWarnings: [],
+  disabledGates: [],
+};
+
+const RELEASES: readonly Release[] = [...Object.entries(OLDER_RELEASES).map(([version, facts]) => ({ version, ...facts }) as Release), NEWEST];
+
+export const KUBERNETES_VERSIONS: readonly KubernetesVersion[] = RELEASES.map(({ version }) => version);
+
+/** Reads a version as kind and envtest take it: `1.33`, `v1.33.4` or `1.33.x`. The patch version does not count. Undefined: mockube has no such version. */
+export function findRelease(text: string): Release | undefined {
+  const [, wanted] = /^v?(\d+\.\d+)(?:\.(?:\d+|x))?$/.exec(text) ?? [];
+  return RELEASES.find(({ version }) => version === wanted);
+}
+
+/** The release for an option that has been checked. */
+export const releaseOf = (text: string | undefined): Release => findRelease(text ?? NEWEST_VERSION) ?? NEWEST;
+
+/** Whether a feature gate of the newest version is off in this one. */
+export const lacks = (release: Release, gate: string): boolean => release.disabledGates.includes(gate);
+
+export const serves = (release: Release, { group, version, resource }: Readonly<Record<"group" | "version" | "resource", string>>): boolean =>
+  !release.missingResources.includes(`${group}/${version}/${resource}`);

@@ -1,0 +1,100 @@
+// Writes kinds/releases/facts.ts: how the older versions of Kubernetes differ from the newest one. It reads the sources of each version, and compiles nothing.
+//   node releases.mjs
+import { execFileSync } from "node:child_process";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { parse } from "yaml";
+
+const OLDER = ["v1.33.4", "v1.34.3", "v1.35.4"];
+
+const root = path.resolve(import.meta.dirname, "../..");
+const { version: newest, structs } = JSON.parse(readFileSync(path.join(root, "kinds/schema/facts.json"), "utf8"));
+const text = (...names) => readFileSync(path.join(...names), "utf8");
+const minorOf = (version) => Number(version.split(".")[1]);
+
+/** The folder of a Go module, which is downloaded if it is not there. */
+const folderOf = (module) => JSON.parse(execFileSync("go", ["mod", "download", "-json", module], { cwd: os.tmpdir() })).Dir;
+
+/** The feature gates that are on by default. */
+function gatesOn(sources, version) {
+  const gates = parse(text(sources, "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"));
+  const isOn = ({ versionedSpecs }) => versionedSpecs.findLast((spec) => minorOf(spec.version) <= minorOf(version))?.default;
+  return gates.filter(isOn).map(({ name }) => name);
+}
+
+/** The comment of each field in k8s.io/api, by the Go name of its struct and its JSON name: `core.v1.PodSpec.resources`. */
+function commentsOf(version) {
+  const api = folderOf(`k8s.io/api@${version.replace("v1.", "v0.")}`);
+  const comments = new Map();
+  for (const file of readdirSync(api, { recursive: true }).filter((name) => /^\w+\/v\d\/types\.go$/.test(name)))
+    for (const [, struct, body] of text(api, file).matchAll(/^type (\w+) struct \{\n(.*?)^\}/gms))
+      for (const [, comment, name] of body.matchAll(/((?:^\s*\/\/.*\n)+).*json:"(\w+)/gm))
+        comments.set(`${path.dirname(file).replace("/", ".")}.${struct}.${name}`, comment.replace(/\s*\/\/\s*/g, " "));
+  return comments;
+}
+
+/** The gates that a comment names for its field: in a tag, or else in a sentence. */
+const gatesIn = (comment = "") =>
+  /\+featureGate=([\w,]+)/.exec(comment)?.[1].split(",") ??
+  [...comment.matchAll(/(?:Enable|enabling|requires) (?:the )?(\w+) (?:feature|to be able)/g)].map(([, gate]) => gate);
+
+function read(version) {
+  const sources = folderOf(`k8s.io/kubernetes@${version}`);
+  const groups = JSON.parse(text(sources, "api/discovery/aggregated_v2.json")).items;
+  return {
+    go: text(sources, ".go-version").trim(),
+    definitions: JSON.parse(text(sources, "api/openapi-spec/swagger.json")).definitions,
+    gates: gatesOn(sources, version),
+    // the texts about Services, up to their first value
+    warnings: [...text(sources, "pkg/api/service/warnings.go").matchAll(/append\(warnings, (?:fmt\.Sprintf\()?"(spec[^"%]+)/g)].map(
+      ([, beginning]) => beginning,
+    ),
+    resources: groups.flatMap(({ metadata, versions }) =>
+      versions.filter((one) => /^v\d$/.test(one.version)).flatMap((one) => one.resources.map(({ resource }) => `${metadata.name}/${one.version}/${resource}`)),
+    ),
+  };
+}
+
+/** The fields for which `isMeant` holds, by their structs. */
+const fieldsWhere = (isMeant) =>
+  Object.fromEntries(
+    Object.entries(structs)
+      .map(([struct, { fields }]) => [struct, fields.filter((field) => isMeant(struct, field)).map(({ name }) => name)])
+      .filter(([, names]) => names.length > 0),
+  );
+
+const now = read(newest);
+
+function differencesOf(version) {
+  const then = read(version);
+  const comments = commentsOf(version);
+  const has = ({ definitions }, struct, name) => definitions[struct]?.properties?.[name] !== undefined;
+  const known = parse(text(folderOf(`k8s.io/kubernetes@${newest}`), "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"));
+  // a gate that the older version does not have yet guards something that it lacks, unless the gate was made to switch off what had always been there
+  const isNew = (gate) => known.find(({ name }) => name === gate).versionedSpecs[0].version !== "1.0";
+  const off = now.gates.filter((gate) => !then.gates.includes(gate) && isNew(gate));
+  const commentOf = (struct, { name, inlineOf = struct }) => comments.get(`${inlineOf.replace("io.k8s.api.", "")}.${name}`);
+  return {
+    gitVersion: version,
+    goVersion: `go${then.go}`,
+    missingResources: now.resources.filter((resource) => !then.resources.includes(resource)),
+    unknownFields: fieldsWhere((struct, { name }) => struct in then.definitions && has(now, struct, name) && !has(then, struct, name)),
+    disabledFields: fieldsWhere((struct, field) => has(then, struct, field.name) && gatesIn(commentOf(struct, field)).some((gate) => off.includes(gate))),
+    missingWarnings: now.warnings.filter((warning) => !then.warnings.includes(warning)),
+    disabledGates: off,
+  };
+}
+
+const facts = Object.fromEntries(OLDER.map((version) => [`1.${minorOf(version)}`, differencesOf(version)]));
+const file = path.join(root, "kinds/releases/facts.ts");
+writeFileSync(
+  file,
+  `// Generated by scripts/facts/releases.mjs from the sources of Kubernetes. Do not edit.
+import type { ReleaseFacts } from "./types.js";
+
+/** How older versions differ from ${newest}. */
+export const OLDER_RELEASES = ${JSON.stringify(facts)} satisfies Record<string, ReleaseFacts>;
+`,
+);
+execFileSync("npx", ["biome", "format", "--write", file], { cwd: root });
