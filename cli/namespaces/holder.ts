@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { TOOL_PATH } from "./tools.js";
 
-export interface Holder {
+export interface NamespaceHolder {
   /** The first line that the script has printed. */
   readonly line: string;
   readonly ended: Promise<void>;
@@ -12,7 +12,7 @@ export interface Holder {
 }
 
 /** Resolves when the command has printed a line. Errors: what it says when the machine cannot have such namespaces. */
-export async function hold([program, ...args]: readonly string[]): Promise<Holder> {
+export async function hold([program, ...args]: readonly string[]): Promise<NamespaceHolder> {
   // detached, because Ctrl-C in the terminal is for mockube only
   const child = spawn(program, args, { cwd: "/", env: { PATH: TOOL_PATH, LC_ALL: "C" }, stdio: "pipe", detached: true });
   child.stdin.on("error", () => {});

@@ -2,9 +2,9 @@
  * Shows volumes at their paths to one process, in a mount namespace of Linux. A user may not make /var/run/secrets, so the process gets a root folder of its own:
  * the folders on the way to each volume are new ones, and all else in them is the machine's.
  */
-import { existsSync, lstatSync, mkdirSync, readdirSync, readlinkSync, realpathSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { type Dirent, existsSync, lstatSync, mkdirSync, readdirSync, readlinkSync, realpathSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { type Holder, hold } from "../namespaces/holder.js";
+import { type NamespaceHolder, hold } from "../namespaces/holder.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
 import { isWithin } from "./plan.js";
 import { isThere, type PlacedVolume } from "./volumes.js";
@@ -39,14 +39,24 @@ function makeMountPoint(target: string, isFolder: boolean): void {
 
 /** Whether the machine has a file or folder at the path that the volume can cover. */
 function isCoverable({ path: file, source }: PlacedVolume): boolean {
-  const there = lstatSync(file, { throwIfNoEntry: false });
+  const there = existsSync(file) ? lstatSync(file) : undefined;
   return there !== undefined && !there.isSymbolicLink() && there.isDirectory() === statSync(source).isDirectory();
+}
+
+/** A folder that the user may not read, such as /root, counts as empty. */
+function entriesOf(folder: string): Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EACCES") return [];
+    throw error;
+  }
 }
 
 /** Fills a folder of the new root with what the machine has there, except for the paths that are `missing`, and the folders on the way to them. */
 function mirror(root: string, folder: string, missing: readonly string[]): FolderBinding[] {
   mkdirSync(path.join(root, folder), { recursive: true });
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry): FolderBinding[] => {
+  return entriesOf(folder).flatMap((entry): FolderBinding[] => {
     const file = path.join(folder, entry.name);
     const target = path.join(root, file);
     if (missing.includes(file)) return [];
@@ -81,7 +91,7 @@ function prepareRoot(root: string, given: readonly PlacedVolume[]): FolderBindin
 const escaped = (file: string): string => file.replace(/[\s\\]/g, (sign) => `\\${sign.charCodeAt(0).toString(8).padStart(3, "0")}`);
 
 /** Makes the namespaces, with files below `folder`. With `hostname`, also those for the network and that name. Errors: those of `hold`. */
-export function openMounts({ unshare }: NamespaceTools, folder: string, volumes: readonly PlacedVolume[], hostname = ""): Promise<Holder> {
+export function openMounts({ unshare }: NamespaceTools, folder: string, volumes: readonly PlacedVolume[], hostname = ""): Promise<NamespaceHolder> {
   const [root, list] = [path.join(folder, "mounted"), path.join(folder, "fstab")];
   // nofail: a file of the machine may be gone by then
   const lines = prepareRoot(root, volumes).map(([source, target]) => `${escaped(source)} ${escaped(target)} none rbind,nofail 0 0\n`);

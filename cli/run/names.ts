@@ -35,7 +35,8 @@ export function createNames(askCluster: (question: Buffer) => Promise<Buffer | u
       const inner = await askCluster(question);
       const name = nameOf(query?.question.labels ?? []).toLowerCase();
       const isUnknown = !inner || (inner[3] & 15) === RCODE.NXDOMAIN;
-      if (!query || !isUnknown || search.some((domain) => name.endsWith(`.${domain}`))) return inner;
+      const isForAddress = query?.question.type === TYPE.A || query?.question.type === TYPE.AAAA;
+      if (!query || !isForAddress || !isUnknown || search.some((domain) => name.endsWith(`.${domain}`))) return inner;
       const addresses = (await addressesOf(name)).flatMap((address) => parseAddress(address) ?? []);
       if (addresses.length === 0) return inner;
       const answers = query.question.type === TYPE.A ? addresses.map((address) => ({ name, ttl: TTL, data: { type: TYPE.A, address } })) : [];

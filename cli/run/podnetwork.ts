@@ -32,6 +32,8 @@ read -r _
 /** SSH, HTTP and HTTPS. */
 const USUAL_PORTS = [22, 80, 443];
 const DNS_PORT = 53;
+/** Where a DNS message has the number of its answers. Source: RFC 1035, 4.1.1. */
+const ANSWER_COUNT = 6;
 /** Probes come every few seconds, and each would start the doorman again. */
 const DOORMAN_IDLE_MS = 60_000;
 
@@ -101,8 +103,8 @@ export async function openPodNetwork(tools: NamespaceTools, owner: number, { add
   let isClosed = false;
   dns.on("message", async (question, from) => {
     const answer = await names.answer(question);
-    // the process connects as soon as it has the answer
-    if (!isClosed) await update();
+    // the process connects as soon as it has an address. Most questions are for names with a search domain, and get none
+    if (answer?.readUInt16BE(ANSWER_COUNT) && !isClosed) await update();
     if (answer && !isClosed) dns.send(answer, from.port, from.address);
   });
   await update();

@@ -22,8 +22,6 @@ interface ProcessRun {
   readonly process: UserProcess;
   /** The kubelet stops the container, so the next one starts the process again. */
   isStopped?: boolean;
-  /** It has got SIGTERM. */
-  isWarned?: boolean;
 }
 
 class WorkloadRun {
@@ -70,7 +68,7 @@ class WorkloadRun {
     this.isEnding = true;
     this.failure ??= error;
     void this.inTurn(async () => {
-      if (this.current && !this.current.isWarned) this.signal(this.current, "SIGKILL");
+      if (this.current) this.kill(this.current);
       await this.ended;
       this.finish(error);
     });
@@ -97,7 +95,7 @@ class WorkloadRun {
         return current?.around.updatePorts();
       case "signal":
         if (current?.start !== message.start) return;
-        return this.signal(current, message.signal);
+        return message.signal === "SIGTERM" ? this.terminate(current) : this.kill(current);
       case "connect":
         return void this.accept(message.id, current?.around.connect(message.port, message.isNamed));
       case "answer":
@@ -106,13 +104,15 @@ class WorkloadRun {
     }
   }
 
-  /** A container that is killed without a warning, as when the cluster stops, leaves the process a moment to clean up on this machine. */
-  private signal(run: ProcessRun, signal: "SIGTERM" | "SIGKILL"): void {
-    const isSudden = signal === "SIGKILL" && !run.isWarned;
-    run.isWarned = true;
-    run.isStopped = !this.isEnding;
-    run.process.signal(isSudden ? "SIGTERM" : signal);
-    if (isSudden) setTimeout(() => this.current === run && run.process.signal("SIGKILL"), SHORTEST_GRACE_MS).unref();
+  private terminate(run: ProcessRun): void {
+    if (!run.isStopped) run.process.signal("SIGTERM");
+    run.isStopped = true;
+  }
+
+  /** The process has a last moment to clean up on this machine: it may have had no warning, as when the cluster stops. */
+  private kill(run: ProcessRun): void {
+    this.terminate(run);
+    setTimeout(() => this.current === run && run.process.signal("SIGKILL"), SHORTEST_GRACE_MS).unref();
   }
 
   private async accept(id: number, connecting: Promise<Socket | undefined> | undefined): Promise<void> {
@@ -140,7 +140,7 @@ class WorkloadRun {
       this.current = undefined;
       return run.around.close();
     });
-    const isLast = !run.isStopped && (this.isEnding || !this.settings.flags.restart);
+    const isLast = this.isEnding || !(run.isStopped || this.settings.flags.restart);
     this.send({ type: "exit", start: run.start, code, isLast });
     if (!isLast) return;
     this.isEnding = true;

@@ -1,8 +1,7 @@
 /** The volumes of the container as files of this machine. */
-import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readlinkSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readlinkSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { RunFile, RunMount } from "../../cluster/run/messages.js";
-import { isWithin } from "./plan.js";
 
 const DATA = "..data";
 
@@ -56,14 +55,18 @@ export function placeVolumes(folder: string, mounts: readonly RunMount[]): Place
   });
 }
 
-/** Makes `root` a folder in which links lead to the volumes. A volume within another one has its link in that one. */
+/** Links to `source`. Where links to inner volumes are already, each other entry gets its own link. */
+function linkBeside(link: string, source: string): void {
+  const there = lstatSync(link, { throwIfNoEntry: false });
+  if (!there) symlinkSync(source, link);
+  else if (there.isDirectory() && statSync(source).isDirectory())
+    for (const name of readdirSync(source)) linkBeside(path.join(link, name), path.join(source, name));
+}
+
+/** Makes `root` a folder in which links lead to the volumes. */
 export function linkVolumes(root: string, volumes: readonly PlacedVolume[]): void {
-  mkdirSync(path.join(root, "tmp"), { recursive: true });
-  for (const volume of [...volumes].sort((a, b) => a.path.length - b.path.length)) {
-    const link = below(root, volume.path);
-    const isNested = volumes.some((other) => other !== volume && isWithin(volume.path, other.path));
-    if (!isNested) rmSync(link, { recursive: true, force: true });
-    mkdirSync(path.dirname(link), { recursive: true });
-    if (!isThere(link)) symlinkSync(volume.source, link);
+  for (const volume of [...volumes].sort((a, b) => b.path.length - a.path.length)) {
+    mkdirSync(path.dirname(below(root, volume.path)), { recursive: true });
+    linkBeside(below(root, volume.path), volume.source);
   }
 }

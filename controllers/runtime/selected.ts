@@ -8,7 +8,7 @@ const MOST_INDEXES = 16;
 /** The keys of labels for which an informer has an index. */
 const indexed = new WeakMap<object, Set<string>>();
 
-const byName = (a: KubeObject, b: KubeObject): number => ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
+export const byName = (a: KubeObject, b: KubeObject): number => ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
 
 function hasIndex<T extends KubeObject>(informer: Informer<T>, key: string): boolean {
   const keys = indexed.get(informer) ?? new Set<string>();

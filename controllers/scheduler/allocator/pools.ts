@@ -3,6 +3,7 @@ import type { NodeSelector } from "../../../kinds/schema/api/core.v1.js";
 import type * as v1 from "../../../kinds/schema/api/resource.v1.js";
 import { nodeSelectorMatches, type SelectableNode } from "../../runtime/nodes.js";
 import type { ResourceSlice } from "../../runtime/resourceclaims.js";
+import { byName } from "../../runtime/selected.js";
 import { deviceId } from "./allocated.js";
 
 /** Finds slices without a search through all of them. */
@@ -60,8 +61,6 @@ function isInvalid(near: readonly ResourceSlice[], all: readonly ResourceSlice[]
     Object.keys(counters).some((name) => sets.get(counterSet)?.counters?.[name] === undefined);
   return all.some(({ spec }) => spec.devices?.some((device) => device.consumesCounters?.some(isUnknown)));
 }
-
-const byName = (a: ResourceSlice, b: ResourceSlice): number => ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
 
 /** The pool that these slices belong to; undefined when a newer generation has replaced them. */
 function buildPool(near: readonly ResourceSlice[], node: SelectableNode, lister: SliceLister): DevicePool | undefined {

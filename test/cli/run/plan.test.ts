@@ -1,8 +1,8 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
 import { createNames } from "../../../cli/run/names.js";
 import { argumentsOf, variablesOf, withRoot } from "../../../cli/run/plan.js";
-import { writeVolume } from "../../../cli/run/volumes.js";
+import { linkVolumes, writeVolume } from "../../../cli/run/volumes.js";
 import { scratch } from "../../storage/helpers.js";
 
 const folder = scratch();
@@ -17,11 +17,11 @@ describe("the command line of the process", () => {
   ])("of command %j and args %j ends with %j", (command, args, wanted) => expect(argumentsOf({ command, args })).toEqual(wanted));
 
   it.each([
-    ["--dir=/certs", "--dir=/root/certs"],
-    ["/certs/a,/certs/b,/other", "/root/certs/a,/root/certs/b,/other"],
+    ["--dir=/certs", "--dir=/place/certs"],
+    ["/certs/a,/certs/b,/other", "/place/certs/a,/place/certs/b,/other"],
     ["/certs-old", "/certs-old"],
     ["https://example.com/certs", "https://example.com/certs"],
-  ])("has %s as %s where volumes are not mounted", (text, wanted) => expect(withRoot(text, "/root", ["/certs"])).toBe(wanted));
+  ])("has %s as %s where volumes are not mounted", (text, wanted) => expect(withRoot(text, "/place", ["/certs"])).toBe(wanted));
 });
 
 describe("the variables of the process", () => {
@@ -50,6 +50,21 @@ describe("a volume on this machine", () => {
     writeVolume(volume, [file("a", "3"), file("../../c", "4")]);
     expect(readdirSync(volume).map((name) => name.replace(/^\.\.20.*/, "..TIME"))).toEqual(["..TIME", "..data", "a", "c"]);
     expect(readFileSync(`${volume}/a`, "utf8")).toBe("3");
+  });
+});
+
+describe("volumes that are not mounted", () => {
+  it("show one within another, and leave the outer one as it is", () => {
+    const [outer, inner, root] = ["outer", "inner", "root"].map((name) => folder.path(name));
+    for (const made of [`${outer}/server/certs`, inner]) mkdirSync(made, { recursive: true });
+    writeFileSync(`${outer}/server/own`, "outer");
+    writeFileSync(`${inner}/tls.crt`, "inner");
+    linkVolumes(root, [
+      { path: "/tmp", source: outer },
+      { path: "/tmp/server/certs", source: inner },
+    ]);
+    expect(["own", "certs/tls.crt"].map((name) => readFileSync(`${root}/tmp/server/${name}`, "utf8"))).toEqual(["outer", "inner"]);
+    expect(readdirSync(`${outer}/server/certs`)).toEqual([]);
   });
 });
 

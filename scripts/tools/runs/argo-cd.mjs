@@ -1,0 +1,59 @@
+import { symlinkSync } from "node:fs";
+import { must, until } from "../desk.mjs";
+import { object, versionIn } from "../objects.mjs";
+import { openRepository } from "../repository.mjs";
+
+const PARTS = { "deployment/argocd-repo-server": "argocd-repo-server", "statefulset/argocd-application-controller": "argocd-application-controller" };
+
+export default {
+  title: "Argo CD",
+  does: "Its chart, and `mockube run` for its controller, its repository server and Redis. It synchronises `examples/statefulset` from a repository on loopback, follows a commit, and repairs drift. `argocd app` reads it through port forwarding.",
+  differs: "The Job of the chart that makes the password of Redis is simulated, so its Secret is made by hand.",
+  needs: ["git", "helm", "argocd", "redis-server", "charts/argo-cd"],
+  version: async (desk) => versionIn(await desk.run("argocd version --client --short")),
+
+  async prepare(desk) {
+    const repository = await openRepository(desk);
+    await desk.run("kubectl create namespace argocd");
+    // a Job of the chart would make it
+    await desk.run("kubectl create secret generic argocd-redis -n argocd --from-literal=auth=tools");
+    await desk.run(
+      `helm install argocd ${desk.given("charts/argo-cd")} -n argocd --set dex.enabled=false,notifications.enabled=false,redisSecretInit.enabled=false`,
+    );
+    await (await desk.operator("argocd", "deployment/argocd-redis", "redis-server")).ready();
+    for (const [workload, name] of Object.entries(PARTS)) {
+      // the program is each of its parts, by the name under which it is started
+      symlinkSync((await desk.run("which argocd")).trim(), desk.file(name));
+      await (await desk.operator("argocd", workload, desk.file(name), { env: { ARGOCD_GPG_ENABLED: "false" } })).ready();
+    }
+    const [source, destination] = [
+      { repoURL: repository.url, path: "web" },
+      { server: "https://kubernetes.default.svc", namespace: "default" },
+    ];
+    await desk.apply([
+      object("argoproj.io/v1alpha1", "AppProject", { name: "default", namespace: "argocd" }, { spec: { sourceRepos: ["*"], destinations: [destination] } }),
+      object(
+        "argoproj.io/v1alpha1",
+        "Application",
+        { name: "shop", namespace: "argocd" },
+        {
+          spec: { project: "default", source, destination, syncPolicy: { automated: { prune: true, selfHeal: true } } },
+        },
+      ),
+    ]);
+    await desk.run("kubectl config set-context --current --namespace=argocd");
+    return repository;
+  },
+
+  async round(desk, round, { commit }) {
+    const replicas = 2 + (round % 3);
+    const revision = await commit(replicas);
+    const isWhole = () => desk.shows("kubectl get statefulset web -n default", new RegExp(` ${replicas}/${replicas} `));
+    await desk.run("kubectl annotate application shop argocd.argoproj.io/refresh=normal --overwrite");
+    await desk.shows("kubectl get application shop -o wide", new RegExp(`Synced +Healthy +${revision}`));
+    await isWhole();
+    await desk.run("kubectl delete service nginx -n default");
+    await desk.shows("kubectl get service nginx -n default", /None/);
+    await until(async () => must(await desk.run("argocd app get shop --core -o tree"), /Pod\/web-1 +Healthy/));
+  },
+};

@@ -1,0 +1,46 @@
+import { must } from "../desk.mjs";
+import { versionIn } from "../objects.mjs";
+
+/** Charts of ten makers, with the values for an upgrade. */
+const CHARTS = {
+  podinfo: "replicaCount=2",
+  alertmanager: "replicaCount=2",
+  "argo-rollouts": "controller.replicas=1",
+  "cert-manager": "replicaCount=2",
+  "cloudnative-pg": "replicaCount=2",
+
+  headlamp: "replicaCount=2",
+  "ingress-nginx": "controller.replicaCount=2",
+  kyverno: "admissionController.replicas=2",
+  traefik: "deployment.replicas=2",
+  vault: "injector.logLevel=debug",
+};
+
+export default {
+  title: "Helm",
+  does: `Install, upgrade, rollback, test and uninstall, each with \`--wait\`, for ten charts: ${Object.keys(CHARTS).join(", ")}.`,
+  differs:
+    "A hook or a test that needs the chart's own program cannot use the simulated one. So podinfo runs with `mockube run` during its tests, and the Secret that a Job of ingress-nginx would make is [made by hand](webhooks.md#charts-that-bring-a-webhook).",
+  cluster: ["--environment=kind"],
+  needs: ["helm", "podinfo", ...Object.keys(CHARTS).map((chart) => `charts/${chart}`)],
+  version: async (desk) => versionIn(await desk.run("helm version --short")),
+
+  async round(desk) {
+    for (const [name, values] of Object.entries(CHARTS)) {
+      const helm = (words) => desk.run(`helm ${words} -n ${name} --timeout=280s`);
+      const chart = desk.given(`charts/${name}`);
+      await desk.run(`kubectl create namespace ${name}`);
+      if (name === "ingress-nginx") await desk.run(`kubectl create secret generic ${name}-admission -n ${name} --from-literal=cert= --from-literal=key=`);
+      await helm(`install ${name} ${chart} --wait`);
+      await helm(`upgrade ${name} ${chart} --set ${values} --wait`);
+      await helm(`rollback ${name} 1 --wait`);
+      must(await desk.run(`helm history ${name} -n ${name}`), /^3 .*deployed .*Rollback to 1/m);
+      const program = name === "podinfo" ? await desk.operator(name, "deployment/podinfo", "podinfo") : undefined;
+      await program?.ready();
+      await helm(`test ${name}`);
+      await program?.stop();
+      await helm(`uninstall ${name} --wait --debug`);
+      await desk.run(`kubectl delete namespace ${name}`);
+    }
+  },
+};

@@ -1,0 +1,16 @@
+import { must } from "../desk.mjs";
+import { deployment, versionIn } from "../objects.mjs";
+
+export default {
+  title: "kube-capacity",
+  does: "Adds up requests and usage by node, pod and container, while a Deployment grows and shrinks.",
+  needs: ["kube-capacity"],
+  version: async (desk) => versionIn(await desk.run("kube-capacity version")),
+
+  async round(desk, round) {
+    const replicas = 2 + (round % 7);
+    await desk.apply(deployment("shop", replicas));
+    await desk.shows("kube-capacity --util", new RegExp(`^\\* +${replicas * 100}m .* [1-9]\\d*m .* ${replicas * 64}Mi `, "m"));
+    must(await desk.run("kube-capacity --util --containers --pod-count --sort cpu.util"), /node-\d +default +shop-\S+ +main +100m/);
+  },
+};

@@ -1,0 +1,44 @@
+import { execFile } from "node:child_process";
+import { readdirSync } from "node:fs";
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { describe, expect, it } from "vitest";
+import { ROOT, read } from "../presubmit/files.js";
+
+const load = (file: string) => import(pathToFileURL(path.join(ROOT, "scripts/tools", file)).href);
+const script = (...args: string[]) =>
+  new Promise((resolve) =>
+    execFile(process.execPath, ["scripts/tools.mjs", ...args], { cwd: ROOT }, (error, stdout, stderr) => resolve([error?.code, stdout + stderr])),
+  );
+
+describe("scripts/tools.mjs", () => {
+  it("replaces the row of a tool that has run, keeps the others, and shows a failure", async () => {
+    const { withRows } = await load("table.mjs");
+    const row = (title: string, more = {}) => ({ title, version: "1", does: "a | b", differs: "", rounds: 2, minutes: 15, ...more });
+    const empty = "text\n\n| tool | version | what a round does | rounds | what is different |\n| --- | --- | --- | --- | --- |\n\nmore\n";
+    const page = withRows(withRows(empty, [row("k9s"), row("Helm")]), [row("k9s", { failure: "it hangs", rounds: 0, minutes: 0 })]);
+    expect(page.split("\n").slice(4)).toEqual([
+      "| Helm | 1 | a \\| b | 2 in 15 min |  |",
+      "| k9s | 1 | a \\| b | 0 in 0 min | **Failed:** it hangs |",
+      "",
+      "more",
+      "",
+    ]);
+  });
+
+  it("has a row in docs/tools.md for each run, which says what the run does today", async () => {
+    const page = read("docs/tools.md");
+    for (const file of readdirSync(path.join(ROOT, "scripts/tools/runs"))) {
+      const { title, does, differs = "" } = (await load(`runs/${file}`)).default;
+      const [name, , done, , remark] = (page.split("\n").find((line) => line.startsWith(`| ${title} |`)) ?? "").slice(2, -2).split(" | ");
+      expect([name, done, remark]).toEqual([title, does, differs]);
+    }
+  });
+
+  it("says what is missing, and writes no row for it", async () => {
+    const before = read("docs/tools.md");
+    expect(await script("--from", "/no/such/folder", "tekton")).toEqual([1, expect.stringContaining("tekton: NOT RUN, missing: manifests/tekton.yaml")]);
+    expect(await script("k10s")).toEqual([2, expect.stringContaining("no such tool: k10s. There are: ansible, argo-cd")]);
+    expect(read("docs/tools.md")).toBe(before);
+  });
+});
