@@ -153,9 +153,9 @@ export interface NetworkStack {
   listen(port: number | "others", accept: (connection: Duplex) => void): () => void;
   /**
    * For a program outside of this process: `find` is asked for each connection to a port without a listener, until the returned function is called. It returns
-   * what accepts the connection, or undefined if that program does not listen there.
+   * what accepts the connection, or undefined if that program does not listen there. `isLocal`: the client is within the pod.
    */
-  relay(find: (port: number) => Promise<((connection: Duplex) => void) | undefined>): () => void;
+  relay(find: (port: number, isLocal: boolean) => Promise<((connection: Duplex) => void) | undefined>): () => void;
   /**
    * Errors: SystemError ECONNREFUSED, EHOSTUNREACH; ETIMEDOUT when there is never an answer. This error also comes at once; `dial` in
    * `shell/system/connection.ts` waits as a real program does.

@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../api.js";
+import { CliError } from "../errors.js";
 import { number } from "../flags.js";
 
 export interface RunFlags extends TargetFlags {
@@ -15,8 +16,8 @@ export interface RunFlags extends TargetFlags {
 
 /** `9443=19443`, or `6060` for the same number on both sides. */
 function ports(text: string, before: ReadonlyMap<number, number> = new Map()): ReadonlyMap<number, number> {
-  const [ofPod, ofMachine = ofPod, ...more] = text.split("=");
-  if (more.length > 0) throw new InvalidArgumentError("write it as PORT, or as PORT-OF-THE-POD=PORT-OF-THE-PROCESS.");
+  const [, ofPod, ofMachine = ofPod] = /^([1-9]\d*)(?:=([1-9]\d*))?$/.exec(text) ?? [];
+  if (ofPod === undefined) throw new InvalidArgumentError("write it as PORT, or as PORT-OF-THE-POD=PORT-OF-THE-PROCESS.");
   return new Map([...before, [number(65535)(ofPod), number(65535)(ofMachine)]]);
 }
 
@@ -49,6 +50,8 @@ Examples:
 `,
     )
     .action(async (workload: string, words: string[], flags: RunFlags, self: Command) => {
+      // options of the program would count as ours
+      if (!process.argv.includes("--")) throw new CliError(`write -- before the command: mockube run ${workload} -- COMMAND`);
       const { runWorkload } = await import("./run.js");
       process.exitCode = await runWorkload(kubeconfigOf(self, flags), workload, words, flags);
     });

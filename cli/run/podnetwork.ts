@@ -47,8 +47,8 @@ export interface ClusterSide {
 }
 
 export interface PodNetwork {
-  /** Connects to the process. Errors: the system's. */
-  connect(port: number): Promise<Socket>;
+  /** Connects to the process. `isLocal`: at 127.0.0.1 of the pod. Errors: the system's. */
+  connect(port: number, isLocal: boolean): Promise<Socket>;
   /** Listens on the ports that are new in the cluster and on the machine. */
   update(): Promise<void>;
   close(): Promise<void>;
@@ -71,6 +71,7 @@ export async function openPodNetwork(tools: NamespaceTools, owner: number, { add
   const enter = [tools.nsenter, `--target=${owner}`, "--user", "--preserve-credentials", tools.unshare, "--net"];
   const gateway = await hold([...enter, "sh", "-euc", SETUP, "sh", String(owner), address]);
   const doorman = createDoorman(tools, Number(gateway.line), DOORMAN_IDLE_MS);
+  const inner = createDoorman(tools, owner);
   const resolver = mounts.flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : [])).join("");
   const names = createNames(cluster.ask, /^search (.*)/m.exec(resolver)?.[1].split(" ") ?? []);
   const servers = new Map<number, Promise<Server | undefined>>();
@@ -81,8 +82,8 @@ export async function openPodNetwork(tools: NamespaceTools, owner: number, { add
     socket.setNoDelay().on("error", () => socket.destroy());
     if (to === MACHINE_ADDRESS) return splice(socket, connect({ host: "localhost", port, autoSelectFamily: true, noDelay: true }));
     if (names.isOutside(to)) return splice(socket, connect({ host: to, port, noDelay: true }));
-    const inner = await cluster.connect(to, port).catch(() => undefined);
-    if (inner) splice(socket, inner);
+    const tunnel = await cluster.connect(to, port).catch(() => undefined);
+    if (tunnel) splice(socket, tunnel);
     else if (!socket.destroyed) socket.resetAndDestroy();
   }
 
@@ -109,12 +110,13 @@ export async function openPodNetwork(tools: NamespaceTools, owner: number, { add
   });
   await update();
   return {
-    connect: (port) => doorman.connect(port, address),
+    connect: (port, isLocal) => (isLocal ? inner.connect(port) : doorman.connect(port, address)),
     update,
     async close() {
       isClosed = true;
       dns.close();
       doorman.close();
+      inner.close();
       for (const server of await Promise.all(servers.values())) server?.close();
       await gateway.close();
     },

@@ -1,6 +1,7 @@
 /** The user's process. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { constants } from "node:os";
 import path from "node:path";
 import { CliError } from "../errors.js";
@@ -13,10 +14,14 @@ export interface UserProcess {
   signal(signal: NodeJS.Signals): void;
 }
 
+/** How long the other processes may take to stop after the first one. */
+const AFTER_WRAPPER_MS = 10_000;
+
 /** The command with the path of its program, so that a wrong name is told before a pod is replaced. */
 export function withProgram([name = "", ...args]: readonly string[]): readonly string[] {
   if (process.platform === "win32") return [name, ...args];
   const program = name.includes("/") ? findProgram(path.basename(name), path.resolve(path.dirname(name))) : findProgram(name, process.env.PATH ?? "");
+  if (!program && name.includes("/") && existsSync(name)) throw new CliError(`${name}: permission denied`, 126);
   if (!program) throw new CliError(`${name}: command not found`, 127);
   return [program, ...args];
 }
@@ -38,8 +43,22 @@ export function startProcess(
       // all have ended
     }
   };
-  // as in a container, nothing outlives the first process
-  child.on("exit", () => signal("SIGKILL"));
-  const exited = once(child, "close").then(([code, by]) => code ?? 128 + constants.signals[by as NodeJS.Signals]);
-  return { exited, signal };
+  let isSignalled = false;
+  let timer: NodeJS.Timeout | undefined;
+  // as in a container, nothing outlives the first process. But a signal ends `go run` or a shell at once, while the real program still cleans up
+  child.on("exit", () => {
+    timer = setTimeout(signal, isSignalled ? AFTER_WRAPPER_MS : 0, "SIGKILL");
+  });
+  const exited = once(child, "close").then(([code, by]) => {
+    clearTimeout(timer);
+    signal("SIGKILL");
+    return code ?? 128 + constants.signals[by as NodeJS.Signals];
+  });
+  return {
+    exited,
+    signal(name) {
+      isSignalled = true;
+      signal(name);
+    },
+  };
 }

@@ -97,7 +97,7 @@ class WorkloadRun {
         if (current?.start !== message.start) return;
         return message.signal === "SIGTERM" ? this.terminate(current) : this.kill(current);
       case "connect":
-        return void this.accept(message.id, current?.around.connect(message.port, message.isNamed));
+        return void this.accept(message.id, current?.around.connect(message));
       case "answer":
         this.questions.get(message.id)?.(message.message === undefined ? undefined : Buffer.from(message.message, "base64"));
         this.questions.delete(message.id);
@@ -142,7 +142,7 @@ class WorkloadRun {
     });
     const isLast = this.isEnding || !(run.isStopped || this.settings.flags.restart);
     this.send({ type: "exit", start: run.start, code, isLast });
-    if (!isLast) return;
+    if (!isLast) return warn(`the program has ended with code ${code}. It starts again when the kubelet starts a container of the workload`);
     this.isEnding = true;
     this.finish(this.failure ?? code);
   }
@@ -151,6 +151,7 @@ class WorkloadRun {
 /** Returns the exit code of the process. */
 export async function runWorkload(kubeconfig: readonly string[], workload: string, command: readonly string[], flags: RunFlags): Promise<number> {
   if (flags.network === "pod" && !flags.mounts) throw new CliError("--network pod needs the pod's /etc/resolv.conf, so it does not work with --no-mounts");
+  if (!workload.includes("/")) throw new CliError(`write the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`);
   const words = withProgram(command);
   const api = await connect(kubeconfig);
   const namespace = flags.namespace ?? api.namespace;

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import path from "node:path";
-import type { RunContainer, RunFile } from "../../cluster/run/messages.js";
+import type { RunContainer, RunFile, WantedPort } from "../../cluster/run/messages.js";
 import { removeFolder, temporaryFolder } from "../../cluster/temporary/index.js";
 import { createUndo, type ShutdownStack } from "../../cluster/undo.js";
 import { TOKEN_MOUNT } from "../../kubelet/ports.js";
@@ -28,8 +28,8 @@ export interface RunSettings {
 export interface Surroundings {
   readonly words: readonly string[];
   readonly env: NodeJS.ProcessEnv;
-  /** Connects to the process at a port of the pod; undefined if it does not listen there. `isNamed`: the container or a Service names the port. */
-  connect(port: number, isNamed: boolean): Promise<Socket | undefined>;
+  /** Connects to the process at a port of the pod; undefined if it does not listen there. */
+  connect(wanted: WantedPort): Promise<Socket | undefined>;
   updateFiles(mount: number, files: readonly RunFile[]): void;
   updatePorts(): Promise<void>;
   close(): Promise<void>;
@@ -109,9 +109,9 @@ export async function prepareSurroundings(container: RunContainer, settings: Run
     return {
       words: [...(joined?.words ?? []), ...words, ...args],
       env: variablesOf(process.env, container, { root, unmounted, kubeconfig, server: joined?.network ? undefined : new URL(settings.server) }),
-      async connect(asked, isNamed) {
+      async connect({ port: asked, isNamed, isLocal }) {
         const own = flags.port?.get(asked);
-        if (joined?.network) return joined.network.connect(own ?? asked).catch(() => undefined);
+        if (joined?.network) return joined.network.connect(own ?? asked, isLocal).catch(() => undefined);
         // pods must not reach other programs of this machine through this pod
         return (isNamed || own !== undefined) && !taken.includes(asked) ? connectHere(own ?? asked).catch(() => undefined) : undefined;
       },

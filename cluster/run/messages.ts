@@ -31,14 +31,22 @@ export interface RunContainer {
   readonly ports: readonly number[];
 }
 
+export interface WantedPort {
+  readonly port: number;
+  /** The container or a Service names it. */
+  readonly isNamed: boolean;
+  /** The client is within the pod, as port forwarding is, so it reaches 127.0.0.1. */
+  readonly isLocal: boolean;
+}
+
 /** `start` numbers the starts of the process, so that a late message about one start does not count for the next. */
 export type ToProcess =
   | { readonly type: "hello"; readonly run: string }
   | { readonly type: "start"; readonly start: number; readonly container: RunContainer }
   | { readonly type: "files"; readonly mount: number; readonly files: readonly RunFile[] }
   | { readonly type: "signal"; readonly start: number; readonly signal: "SIGTERM" | "SIGKILL" }
-  /** A client wants a port of the pod. The answer is a request for `run/accept`, or `refused`. `isNamed`: the container or a Service names the port. */
-  | { readonly type: "connect"; readonly id: number; readonly port: number; readonly isNamed: boolean }
+  /** A client wants a port of the pod. The answer is a request for `run/accept`, or `refused`. */
+  | ({ readonly type: "connect"; readonly id: number } & WantedPort)
   /** The ports of all Services and their endpoints. */
   | { readonly type: "ports"; readonly ports: readonly number[] }
   /** A DNS message in base64; absent where no answer has come. */

@@ -1,6 +1,7 @@
 /**
  * One `mockube run`, as the cluster sees it. Each pod of the workload runs a program that passes connections on to the user's process. One of them also owns
  * the process: the process has that pod's variables and files, writes into its log, and gets its signals. When this pod stops, the newest other one takes over.
+ * So does the first pod of a new template: its probes must not be answered by the process of the old one, or a broken rollout would succeed.
  */
 import type { Duplex } from "node:stream";
 import type { Pod } from "../../controllers/runtime/api.js";
@@ -34,6 +35,8 @@ interface ProcessOwner extends RunMember {
   readonly told: RunContainer;
   /** The files of each mount as they were last sent. */
   readonly sent: unknown[];
+  /** Its process stops for a pod of a newer template; its own container goes on. */
+  isReplaced?: boolean;
 }
 
 /** How often (real time) changes of files and ports are looked for. */
@@ -41,6 +44,9 @@ const LOOK_MS = 1000;
 const KILLED = 128 + 9;
 
 const filesOf = ({ mounts }: ContainerConfig) => mounts.map(({ source }) => (source.kind === "files" ? source.files() : undefined));
+
+const templateOf = ({ pod }: RunMember): string | undefined => pod.metadata.labels?.["pod-template-hash"] ?? pod.metadata.labels?.["controller-revision-hash"];
+const madeAt = ({ pod }: RunMember): number => Date.parse(pod.metadata.creationTimestamp ?? "");
 
 export class RunSession {
   private readonly send: (message: ToProcess) => void;
@@ -77,9 +83,10 @@ export class RunSession {
       });
       const member: RunMember = { pod, container, config, process, end };
       const isOwner = (): boolean => this.owner?.process === process;
-      process.on("TERM", () => (isOwner() ? this.signal("SIGTERM") : end(0)));
-      const stopRelay = process.machine.network.relay((port) => this.knock(port));
+      process.on("TERM", () => (isOwner() && !this.owner?.isReplaced ? this.signal("SIGTERM") : end(0)));
+      const stopRelay = process.machine.network.relay((port, isLocal) => this.knock(member, port, isLocal));
       this.members.add(member);
+      this.replaceOwner(member);
       this.chooseOwner();
       try {
         return await process.until(ended);
@@ -104,7 +111,7 @@ export class RunSession {
   }
 
   private chooseOwner(): void {
-    const newest = [...this.members].at(-1);
+    const newest = [...this.members].sort((a, b) => madeAt(a) - madeAt(b)).at(-1);
     if (this.owner || this.isOver || !newest) return;
     const told = runContainer(newest.pod, newest.container, newest.config);
     this.owner = { ...newest, start: ++this.last, told, sent: filesOf(newest.config) };
@@ -112,15 +119,24 @@ export class RunSession {
     this.send({ type: "start", start: this.owner.start, container: told });
   }
 
+  private replaceOwner(member: RunMember): void {
+    const { owner } = this;
+    if (!owner || owner.isReplaced || templateOf(member) === templateOf(owner) || madeAt(member) < madeAt(owner)) return;
+    owner.isReplaced = true;
+    this.signal("SIGTERM");
+    const { terminationGracePeriodSeconds: seconds = 30 } = owner.pod.spec;
+    owner.process.after(Number(seconds) * 1000, () => this.owner === owner && this.signal("SIGKILL"));
+  }
+
   private signal(signal: "SIGTERM" | "SIGKILL"): void {
     if (this.owner) this.send({ type: "signal", start: this.owner.start, signal });
   }
 
-  private async knock(port: number): Promise<((connection: Duplex) => void) | undefined> {
+  private async knock(member: RunMember, port: number, isLocal: boolean): Promise<((connection: Duplex) => void) | undefined> {
     const { owner } = this;
-    if (!owner) return undefined;
+    if (!owner || (owner.isReplaced && templateOf(member) !== templateOf(owner))) return undefined;
     const id = ++this.last;
-    this.send({ type: "connect", id, port, isNamed: owner.told.ports.includes(port) || this.options.targetPorts(owner.pod).includes(port) });
+    this.send({ type: "connect", id, port, isLocal, isNamed: owner.told.ports.includes(port) || this.options.targetPorts(owner.pod).includes(port) });
     const tunnel = await new Promise<Duplex | undefined>((resolve) => this.knocking.set(id, resolve));
     return tunnel && ((connection) => splice(connection, tunnel));
   }
@@ -134,11 +150,16 @@ export class RunSession {
     else if (owner?.start !== message.start) return;
     else if (message.type === "output") owner.process[message.stream].write(Buffer.from(message.bytes, "base64")).catch(() => {});
     else if (message.isLast) this.end(message.code | 0);
-    else {
-      this.owner = undefined;
+    else this.exited(owner, message.code | 0);
+  }
+
+  private exited(owner: ProcessOwner, code: number): void {
+    this.owner = undefined;
+    if (!owner.isReplaced) {
       for (const member of this.members) if (member.process === owner.process) this.members.delete(member);
-      owner.end(message.code | 0);
+      owner.end(code);
     }
+    this.chooseOwner();
   }
 
   private async answer(id: number, question: Buffer): Promise<void> {

@@ -18,7 +18,10 @@ export const clusterRoleAggregationController: Controller = {
       name: MANAGER,
       reconcile: async () => {
         for (const { name, rules } of planAggregation(roles.list())) {
-          const patch = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", metadata: { name }, ...(rules.length ? { rules } : {}) };
+          // with its uid, or the apply would make a role again that a client has just deleted, and `helm uninstall --wait` would wait for ever
+          const uid = roles.get("", name)?.metadata.uid;
+          if (uid === undefined) continue;
+          const patch = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", metadata: { name, uid }, ...(rules.length ? { rules } : {}) };
           await client.patch("", name, "application/apply-patch+yaml", patch, { force: true });
         }
       },

@@ -181,7 +181,7 @@ export class Wires {
       if (!lets(place)) throw new SystemError("ETIMEDOUT");
       const listens = (): Accept | undefined => this.hosts.get(place.address)?.get(place.port) ?? this.options.host?.(place.address, place.port, from);
       isThere = listens() !== undefined || ((await this.options.wake?.(place.address)) ?? true);
-      const own = listens() ?? (this.relays.has(place.address) ? await this.relayed(place) : undefined);
+      const own = listens() ?? (this.relays.has(place.address) ? await this.relayed(place, from === LOOPBACK) : undefined);
       const accept = own ?? this.hosts.get(place.address)?.get("others");
       const beyond = accept ? undefined : await this.options.beyond?.(place.address, place.port);
       if (beyond) return beyond;
@@ -193,9 +193,9 @@ export class Wires {
     throw new SystemError(isThere ? "ECONNREFUSED" : "EHOSTUNREACH");
   }
 
-  private async relayed({ address, port }: NetworkAddress): Promise<Accept | undefined> {
+  private async relayed({ address, port }: NetworkAddress, isLocal: boolean): Promise<Accept | undefined> {
     for (const find of this.relays.get(address) ?? []) {
-      const accept = await find(port);
+      const accept = await find(port, isLocal);
       if (accept) return accept;
     }
     return undefined;

@@ -1,4 +1,5 @@
 // Stands for an operator. It answers with what it finds around it: `/self`, `/file?PATH`, `/get?URL`, and `/exit?CODE` ends it.
+import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import http from "node:http";
 import https from "node:https";
@@ -26,6 +27,7 @@ const ROUTES = {
 
 async function answer(request, response) {
   const [path, query] = request.url.split("?");
+  if (env.BROKEN) response.statusCode = 500;
   response.end(await (async () => ROUTES[path](query))().catch((error) => error.code));
 }
 
@@ -35,7 +37,9 @@ async function review(request, response) {
   response.end(JSON.stringify({ apiVersion, kind, response: { uid: asked.uid, allowed: false, status: { message: `${env.POD} says no` } } }));
 }
 
-process.on("SIGTERM", () => process.exit(0));
+// it takes a moment, so that a process which is killed at once does not get that far
+process.on("SIGTERM", () => execFile("true", () => process.stdout.write(`${env.POD} has cleaned up\n`, () => process.exit(0))));
+if (env.PORT === "80") http.createServer(answer).listen(81, "127.0.0.1");
 const certificate = { cert: readFileSync(`${env.CERTS}/tls.crt`), key: readFileSync(`${env.CERTS}/tls.key`) };
 https.createServer(certificate, review).listen(Number(env.HOOK_PORT), () => {
   http.createServer(answer).listen(Number(env.PORT), () => console.log(`${env.POD} listens`));

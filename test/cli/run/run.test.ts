@@ -114,6 +114,8 @@ describe("mockube run", () => {
   it.each([
     [["deploy/missing", "--", "true"], 1, 'deployments.apps "missing" not found'],
     [["service/kubernetes", "--", "true"], 1, "service/kubernetes is a Service: name a Deployment"],
+    [["deployment", "web", "--", "true"], 1, "write the workload as TYPE/NAME"],
+    [["deploy/missing", "--", "./operator.mjs"], 126, "./operator.mjs: permission denied"],
     [["deploy/missing", "--", "no-such-program"], 127, "no-such-program: command not found"],
   ])("refuses %j", async (words, code, said) => {
     expect(await run(...words).ended).toMatchObject({ code, stderr: expect.stringContaining(said) });
@@ -124,7 +126,7 @@ describe("mockube run", () => {
     expect((await wired.api.ask("POST", "/mockube/run?workload=deploy/a", { headers })).code).toBe(403);
   });
 
-  it("without namespaces: the process is the pod of each replica, follows a rollout, and ends with its exit code", async () => {
+  it("without namespaces: the process is the pod of each replica, moves to another pod, and ends with its exit code", async () => {
     const { cluster, api } = wired;
     const { ask, podOf, refusal, self } = await install("plain", { replicas: 2, isRooted: true });
     const process = run("deploy/plain", "--no-mounts", "--", ...OPERATOR, "--own");
@@ -147,6 +149,21 @@ describe("mockube run", () => {
     expect((await process.ended).code).toBe(7);
     const simulated = await cluster.wait(`pod/${next}`, (one) => one?.status?.containerStatuses?.[0].lastState?.terminated !== undefined);
     expect(simulated?.status?.containerStatuses?.[0].lastState?.terminated?.exitCode).toBe(7);
+  });
+
+  it("a rollout stops the old process, also behind a wrapper, and waits while the new one fails its probe", async () => {
+    const { cluster, api } = wired;
+    const { podOf } = await install("rolling", { isRooted: true });
+    const process = run("deploy/rolling", "--no-mounts", "--no-args", "--", "sh", "-c", '"$@"; echo never', "sh", ...OPERATOR);
+    const old = await podOf(process);
+    const body = [{ op: "add", path: "/spec/template/spec/containers/0/env/-", value: { name: "BROKEN", value: "yes" } }];
+    await api.ask("PATCH", "/apis/apps/v1/namespaces/default/deployments/rolling", { body, type: "application/json-patch+json" });
+    const [, next] = await process.shows(new RegExp(`${old} has cleaned up\\n(\\S+) listens`));
+    await until(
+      () => cluster.events(`pod/${next}`),
+      (events) => events.some(({ message }) => message?.includes("statuscode: 500")),
+    );
+    expect((await cluster.get(`pod/${old}`)).metadata.deletionTimestamp).toBeUndefined();
   });
 
   it("does not take another program of the machine for the process", async () => {
@@ -189,6 +206,9 @@ describe("mockube run", () => {
     expect(await second.refusal()).toMatch(/second-\S+ says no/);
     expect(await first.ask(`/get?http://host.mockube.internal:${(machine.address() as AddressInfo).port}`)).toBe("on loopback");
     machine.close();
+    // only clients within the pod reach its loopback
+    expect((await wired.cluster.exec(`pod/${pod}`, ["curl", "-s", "localhost:81/ready"])).stdout).toBe("ok");
+    expect((await wired.api.get(`/api/v1/namespaces/default/pods/${pod}:81/proxy/ready`)).text).toContain("connection refused");
     const spec = { podSelector: { matchLabels: { name: "first" } }, policyTypes: ["Egress"] };
     const { spec: service } = await wired.cluster.get("service/second");
     await wired.cluster.apply({ apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "closed" }, spec });
