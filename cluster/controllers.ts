@@ -31,7 +31,7 @@ import { createTokenController, type TokenControllerOptions } from "../controlle
 import { createDefaultServiceCIDRController, serviceCIDRController } from "../controllers/servicecidr/index.js";
 import { statefulSetController } from "../controllers/statefulset/index.js";
 import { tokenCleanerController } from "../controllers/tokencleaner/index.js";
-import { ttlAfterFinishedController } from "../controllers/ttlafterfinished/index.js";
+import { createTtlAfterFinishedController } from "../controllers/ttlafterfinished/index.js";
 import { createPolicyStatusController } from "../controllers/validatingadmissionpolicystatus/index.js";
 import { createAttachDetachController } from "../controllers/volume/attachdetach/index.js";
 import { attributesClassProtectionController } from "../controllers/volume/attributesclass/index.js";
@@ -56,6 +56,8 @@ export interface Components {
   readonly others?: NamespaceOptions["others"];
   /** Asks metrics adapters for the metrics of autoscalers. */
   readonly askServer: AskServer;
+  /** How long a finished Job with a TTL stays at least. */
+  readonly shortestStayMs?: number;
   /** Adds injected faults to volume drivers. */
   faulty?(drivers: Drivers): Drivers;
 }
@@ -122,6 +124,7 @@ export function controllersOf({
   kubelet,
   others,
   askServer,
+  shortestStayMs,
   faulty = (drivers) => drivers,
 }: Components): Controller[] {
   const served = servedResources(kinds);
@@ -155,7 +158,7 @@ export function controllersOf({
     disruptionController(served),
     jobController,
     cronJobController,
-    ttlAfterFinishedController,
+    createTtlAfterFinishedController(shortestStayMs),
     tokenCleanerController,
     resourceClaimController,
     createPolicyStatusController(kinds),

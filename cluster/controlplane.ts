@@ -320,6 +320,7 @@ export function* componentStarts(plane: ControlPlane): Iterable<() => void> {
     kubelet: pods?.kubelet,
     others: (namespace) => server.aggregator.empty(namespace),
     askServer: (question) => server.aggregator.read(question),
+    shortestStayMs: isManual(context.clock) ? 0 : common.options.shortestStopMs,
     faulty: faults.drivers,
   });
   yield* components.filter(({ name }) => runs(name)).map(startOf);

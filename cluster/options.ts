@@ -86,7 +86,7 @@ export interface ClusterOptions extends ServiceAccountOptions {
   readonly programs?: Programs;
   /**
    * The shortest graceful stop of a pod in milliseconds, also at pace instant; default 0. The command line sets 250, because `kubectl delete` misses a pod that
-   * is replaced at once by one with the same name.
+   * is replaced at once by one with the same name. A finished Job with a TTL stays as long, so that Helm sees its success.
    */
   readonly shortestStopMs?: number;
   /**

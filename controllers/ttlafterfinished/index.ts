@@ -15,7 +15,11 @@ export function expiry(job: Job): number | undefined {
   return at === undefined ? undefined : at + ttl * 1000;
 }
 
-export const ttlAfterFinishedController: Controller = {
+/**
+ * `shortestStayMs` is how long a finished Job stays at least. Upstream needs several requests to delete it. Without such a gap, Helm 4 can read the deletion of
+ * a hook together with its success, and fails with NotFound.
+ */
+export const createTtlAfterFinishedController = (shortestStayMs = 0): Controller => ({
   name: "ttl-after-finished-controller",
   start(ctx) {
     const jobs = ctx.informers.informer<Job>(JOBS);
@@ -35,9 +39,11 @@ export const ttlAfterFinishedController: Controller = {
       },
     });
     const wake = (job: Job): void => {
-      if (expiry(job) !== undefined) queue.add(keyOf(job));
+      if (expiry(job) === undefined) return;
+      if (shortestStayMs > 0) queue.addAfter(keyOf(job), shortestStayMs);
+      else queue.add(keyOf(job));
     };
     const off = jobs.handle({ add: wake, update: wake });
     return stoppable(off, queue.stop);
   },
-};
+});

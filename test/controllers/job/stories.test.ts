@@ -3,15 +3,15 @@ import { jobController } from "../../../controllers/job/index.js";
 import { FINALIZER } from "../../../controllers/job/pods.js";
 import type { Job, Pod } from "../../../controllers/runtime/api.js";
 import { timestamp } from "../../../controllers/runtime/time.js";
-import { ttlAfterFinishedController } from "../../../controllers/ttlafterfinished/index.js";
+import { createTtlAfterFinishedController } from "../../../controllers/ttlafterfinished/index.js";
 import { FakeCluster } from "../support/fake.js";
 import { job } from "../support/objects.js";
 
 const START = "2024-01-01T00:00:00Z";
 
-async function started(spec: Partial<Job["spec"]> = {}): Promise<FakeCluster> {
+async function started(spec: Partial<Job["spec"]> = {}, shortestStayMs = 0): Promise<FakeCluster> {
   const cluster = new FakeCluster();
-  cluster.start(jobController, ttlAfterFinishedController);
+  cluster.start(jobController, createTtlAfterFinishedController(shortestStayMs));
   cluster.add("jobs", job(spec));
   await cluster.run();
   return cluster;
@@ -184,10 +184,14 @@ describe("job: stories", () => {
     expect(status(cluster)).toMatchObject({ active: 1, succeeded: 1, uncountedTerminatedPods: {} });
   });
 
-  it("goes some time after it has finished", async () => {
-    const cluster = await started({ ttlSecondsAfterFinished: 5 });
+  it.each([
+    { ttlSecondsAfterFinished: 5, shortestStayMs: 0, stays: 5000 },
+    { ttlSecondsAfterFinished: 5, shortestStayMs: 250, stays: 5000 },
+    { ttlSecondsAfterFinished: 0, shortestStayMs: 250, stays: 250 },
+  ])("goes some time after it has finished: %o", async ({ ttlSecondsAfterFinished, shortestStayMs, stays }) => {
+    const cluster = await started({ ttlSecondsAfterFinished }, shortestStayMs);
     await end(cluster, open(cluster)[0] as string, "Succeeded");
-    cluster.clock.advance(4_999);
+    cluster.clock.advance(stays - 1);
     await cluster.settle();
     expect(cluster.names("jobs")).toEqual(["j"]);
     cluster.clock.advance(1);
