@@ -3,7 +3,7 @@ import type { Containers, Nature, Where } from "../../programs/container.js";
 import { endsWell, isQuiet } from "../command.js";
 import { heldImage } from "../identity.js";
 import { isAsItComes } from "../ports.js";
-import { type ContainerSpec, type ContainerRuntime, PROBES, type Probe } from "../runtimemanager/runtime.js";
+import { type ContainerSpec, type ContainerRuntime, type PodRuntime, PROBES, type Probe } from "../runtimemanager/runtime.js";
 import type { Recipe } from "./types.js";
 
 /** Whether the result of a probe is known without running it: a server with an unchanged image answers at `/`, and a silent program listens on no port. */
@@ -37,14 +37,17 @@ function restrictionOf(pod: Pick<PodSpec, "securityContext" | "volumes">, { secu
 
 /** Where the container mounts emptyDirs that a simulated init container may write: the real one could put programs there, as Tekton's does. */
 export function foreignFolders(
-  containers: Pick<Containers, "natureOf">,
-  pod: Pick<PodSpec, "initContainers" | "volumes">,
+  { volumes }: Pick<PodSpec, "volumes">,
+  runtime: PodRuntime,
   own: ContainerSpec,
+  isSimulated: (init: ContainerRuntime) => boolean,
 ): string[] | undefined {
-  if (!pod.initContainers) return undefined;
-  const simulated = pod.initContainers.filter(({ image = "", command, args }) => containers.natureOf(heldImage(image).full, command, args) === "none");
-  const written = simulated.flatMap(({ volumeMounts = [] }) => volumeMounts.flatMap(({ name, readOnly }) => (readOnly ? [] : [name])));
-  const isForeign = (name: string): boolean => written.includes(name) && pod.volumes?.some((volume) => volume.name === name && volume.emptyDir) === true;
+  const done = runtime.containers.filter(({ role, state }) => role === "init" && state.kind === "terminated");
+  if (done.length === 0) return undefined;
+  const writes = ({ spec }: ContainerRuntime, volume: string): boolean =>
+    spec.volumeMounts?.some(({ name, readOnly }) => name === volume && !readOnly) === true;
+  const isForeign = (name: string): boolean =>
+    volumes?.some((volume) => volume.name === name && volume.emptyDir) === true && done.some((init) => writes(init, name) && isSimulated(init));
   return own.volumeMounts?.flatMap(({ name, mountPath }) => (isForeign(name) ? [mountPath.replace(/\/$/, "")] : []));
 }
 

@@ -83,6 +83,9 @@ export function createRunner(options: RunnerOptions): Runner {
     return done;
   };
 
+  const isSimulated = (pod: Pod, runtime: PodRuntime, c: ContainerRuntime): boolean =>
+    natureOf(containers, c, pod.spec, () => world.recipeOf(runtime, c, c.spec, world.keep(pod, c))) === "none";
+
   const stop = createStopper({ clock, work, hook, moved, tell: options.tell });
   const wake = createWaker(moved);
 
@@ -97,7 +100,7 @@ export function createRunner(options: RunnerOptions): Runner {
       const kept = world.keep(pod, c);
       const recipe = (): Recipe => world.recipeOf(runtime, c, c.spec, kept);
       const standIn = options.standInFor?.(pod, c.spec);
-      const foreign = foreignFolders(containers, pod.spec ?? {}, c.spec);
+      const foreign = foreignFolders(pod.spec ?? {}, runtime, c.spec, (init) => isSimulated(pod, runtime, init));
       const nature = standIn ? "acts" : natureOf(containers, c, pod.spec ?? {}, recipe, foreign);
       if (c.state.kind !== "running") return undefined;
       const since = Date.parse(c.state.startedAt);

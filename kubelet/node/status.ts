@@ -3,7 +3,7 @@ import { isNodeReady, readyCondition } from "../../controllers/runtime/nodes.js"
 import { isExtendedResource } from "../../kinds/core/pod/resources.js";
 import type { KubeObject } from "../../kinds/object.js";
 import type { NodeAddress, NodeCondition, NodeStatus } from "../../kinds/schema/api/core.v1.js";
-import { lacks, NEWEST, type Release } from "../../kinds/releases/index.js";
+import { findRelease, lacks, NEWEST, type Release } from "../../kinds/releases/index.js";
 
 /** The node as its kubelet's Events refer to it. The kubelet uses the name as uid: nodeRef in pkg/kubelet/kubelet.go. */
 export const nodeRef = (name: string): KubeObject => ({ apiVersion: "v1", kind: "Node", metadata: { name, uid: name } });
@@ -137,7 +137,10 @@ const DECLARED_FEATURES = [
 /** Whether the status is from an earlier version of mockube, or from a start with another version of Kubernetes. */
 function isOutdated({ status }: Pick<Node, "status">, release: Release): boolean {
   if (status?.nodeInfo?.osImage !== OS_IMAGE) return false;
-  return status.nodeInfo.kubeletVersion !== release.gitVersion || (status.declaredFeatures === undefined && !lacks(release, "NodeDeclaredFeatures"));
+  const { kubeletVersion } = status.nodeInfo;
+  // a version that a client has written stays
+  const isUpgraded = kubeletVersion !== release.gitVersion && findRelease(kubeletVersion)?.gitVersion === kubeletVersion;
+  return isUpgraded || (status.declaredFeatures === undefined && !lacks(release, "NodeDeclaredFeatures"));
 }
 
 /** Whether the node must still report its first status. */

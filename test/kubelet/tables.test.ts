@@ -165,5 +165,6 @@ describe("kubelet: node status", () => {
     const reported = (more: object) => needsStatus({ ...node, status: { ...status, ...more } });
     expect([reported({}), reported({ declaredFeatures: undefined })]).toEqual([false, true]);
     expect(reported({ declaredFeatures: undefined, nodeInfo: { ...status.nodeInfo, osImage: "of a user" } })).toBe(false);
+    expect(["v1.33.4", "v1.33.0"].map((kubeletVersion) => reported({ nodeInfo: { ...status.nodeInfo, kubeletVersion } }))).toEqual([true, false]);
   });
 });
