@@ -35,7 +35,8 @@ describe("an operator in bad weather", () => {
   it("misses nothing when its watch breaks", async () => {
     const api = config.makeApiClient(CoreV1Api);
     const informer = makeInformer(config, "/api/v1/namespaces/default/secrets", () => api.listNamespacedSecret({ namespace: "default" }));
-    informer.on("error", () => informer.start());
+    const startAgain = () => informer.start();
+    informer.on("error", startAgain);
     const seen = new Promise<void>((resolve) => informer.on("add", ({ metadata }) => metadata?.name === "late" && resolve()));
     await informer.start();
     await vi.waitUntil(() => cluster.requests({ verb: "watch", resource: "secrets" }).length === 1);
@@ -45,6 +46,8 @@ describe("an operator in bad weather", () => {
     expect(cut.hits).toBe(1);
     await api.createNamespacedSecret({ namespace: "default", body: { metadata: { name: "late" } } });
     await seen;
+    // the informer reports its own stop as an error, and would start again and again
+    informer.off("error", startAgain);
     await informer.stop();
   });
 });
