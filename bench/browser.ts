@@ -7,6 +7,12 @@ import { findProgram } from "./program.js";
 const NAMES = ["chromium", "chromium-browser", "google-chrome"];
 /** Stops Chromium from connecting to anything outside this machine. */
 const QUIET = ["--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run", "--disable-quic", "--disable-gpu"];
+/**
+ * Chromium takes only the last list of features, so this one replaces Playwright's. It has those that ask servers elsewhere, and the popups of the address
+ * bar: no test sees them, but each window loads them, which costs more than a page of ours.
+ */
+const UNUSED = ["MediaRouter", "OptimizationHints", "NetworkTimeServiceQuerying", "PreconnectToSearch", "AimEnabled", "HttpsUpgrades", "PaintHolding"];
+const POPUPS = ["WebUIOmniboxPopup", "WebUIOmniboxAimPopup"];
 
 /** MOCKUBE_CHROMIUM can name a browser that is not on the PATH. */
 export const CHROMIUM = process.env.MOCKUBE_CHROMIUM ?? findProgram(...NAMES);
@@ -14,5 +20,5 @@ export const CHROMIUM = process.env.MOCKUBE_CHROMIUM ?? findProgram(...NAMES);
 export async function openChromium(): Promise<Browser> {
   // import() would read the whole package twice, to find out what it exports
   const { chromium } = createRequire(import.meta.url)("playwright-core") as typeof import("playwright-core");
-  return chromium.launch({ executablePath: CHROMIUM, args: QUIET });
+  return chromium.launch({ executablePath: CHROMIUM, args: [...QUIET, `--disable-features=${[...UNUSED, ...POPUPS]}`] });
 }

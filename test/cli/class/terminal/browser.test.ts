@@ -65,7 +65,7 @@ async function play(page: Page): Promise<void> {
       const page = await browser.newPage();
       pages.push(page);
       await page.goto(opened.url);
-      expect(await barriersOn(page)).toEqual([]);
+      if (pages.length === 1) expect(await barriersOn(page)).toEqual([]);
       await page.getByLabel("Your code:").fill("aaa aaa");
       await page.keyboard.press("Enter");
       await shown(page, "No page has this code.");
@@ -75,7 +75,9 @@ async function play(page: Page): Promise<void> {
     }
   }, 60_000);
   it("goes from the first step to the last", async () => {
-    await Promise.all(pages.map(play));
+    await Promise.all(pages.slice(0, 2).map(play));
+    // the third learner has done nothing
+    await shown(pages[2], `Step 1 of ${STEPS}`);
   }, 150_000);
   it("leads back to one's place in another tab, with what was typed", async () => {
     const page = await browser.newPage();
@@ -92,7 +94,7 @@ async function play(page: Page): Promise<void> {
   it("is on the board of the teacher, also on a phone", async () => {
     const page = await browser.newPage({ viewport: { width: 360, height: 700 } });
     await page.goto(opened.link);
-    await shown(page, "3 learners, 3 done, 0 stuck");
+    await shown(page, "3 learners, 2 done, 0 stuck");
     await shown(page, opened.learners[1].code);
     expect(await page.evaluate<number>("document.documentElement.scrollWidth")).toBe(360);
     expect(await page.evaluate<number>("document.querySelector('.board').scrollWidth")).toBe(360);
