@@ -1,3 +1,4 @@
+import { devNull } from "node:os";
 import path from "node:path";
 import { defineConfig } from "vitest/config";
 import { memoryFolder } from "./test/support/memoryfolder.js";
@@ -18,10 +19,14 @@ export default defineConfig({
     // a new worker for each file would load all sources again
     isolate: false,
     env: {
-      // of Go programs: kubectl ends long before it needs to collect garbage, and a third of its work is that
-      GOGC: "off",
-      // Node reads these authorities at each start, which takes twice as long as the start itself. Tests ask no server that has a certificate of theirs
+      // of Go programs: a third of kubectl's work would be garbage collection, and threads that look for work
+      GOGC: "400",
+      GOMAXPROCS: "1",
+      // Tests ask no server that has a certificate of a public authority. Node would parse all of these in each process, which takes longer than its start
       NODE_EXTRA_CA_CERTS: "",
+      NODE_OPTIONS: "--use-openssl-ca",
+      SSL_CERT_FILE: devNull,
+      SSL_CERT_DIR: devNull,
       ...memoryFolder(),
     },
     // two more than the cores of a small machine: many tests wait for programs that they have started
