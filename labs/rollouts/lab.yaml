@@ -45,7 +45,7 @@ steps:
     holds: object.items.size() == 3 && object.items.all(p, p.spec.containers.exists(c, c.image.matches("(^|/)nginx:1[.]27([.@]|$)")) && p.status.containerStatuses.all(c, c.ready))
 - before: |
     kubectl patch statefulset web -p '{"spec":{"updateStrategy":{"type":"RollingUpdate","rollingUpdate":{"partition":0}},"template":{"spec":{"containers":[{"name":"nginx","image":"nginx:1.27-does-not-exist"}]}}}}'
-    kubectl wait --for=jsonpath='{.spec.containers[0].image}'=nginx:1.27-does-not-exist pod/web-2 --timeout=20s
+    kubectl wait --for=jsonpath='{.status.updatedReplicas}'=1 statefulset/web --timeout=20s
   solution: |
     kubectl rollout undo statefulset/web
     kubectl delete pod web-2 --wait=false
