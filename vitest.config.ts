@@ -1,9 +1,9 @@
 import { devNull } from "node:os";
 import path from "node:path";
 import { defineConfig } from "vitest/config";
+import { lanes } from "./test/support/lanes.js";
 import { memoryFolder } from "./test/support/memoryfolder.js";
 import { askedFor, testsNear } from "./test/support/near.js";
-import { LongestFirst } from "./test/support/order.js";
 import { Slowest } from "./test/support/slowest.js";
 
 const root = import.meta.dirname;
@@ -15,7 +15,7 @@ export default defineConfig({
     // one of them builds the package, which takes its time where the machine has other work
     hookTimeout: 120_000,
     include: near ? [...near] : ["test/**/*.test.ts", "examples/**/*.test.ts"],
-    pool: "forks",
+    ...lanes(),
     // a new worker for each file would load all sources again
     isolate: false,
     env: {
@@ -39,6 +39,5 @@ export default defineConfig({
     runner: "test/support/native/runner.mjs",
     experimental: { viteModuleRunner: false, nodeLoader: false },
     execArgv: ["--import", new URL("test/support/native/quiet.mjs", import.meta.url).href],
-    sequence: { sequencer: LongestFirst },
   },
 });
