@@ -1,16 +1,16 @@
 /** The routes of `mockube run`, by which a process of the user stands for a container of a workload. The cluster never connects to the user's machine. */
 import { isNotFound } from "../../client/index.js";
 import { quote } from "../../apimachinery/field.js";
-import { type As, ENDPOINT_SLICES, PODS, type Pod, SERVICES } from "../../controllers/runtime/api.js";
+import { type As, PODS, type Pod, SERVICES } from "../../controllers/runtime/api.js";
 import { matchesLabelSelector } from "../../kinds/labels.js";
 import type { DeploymentSpec } from "../../kinds/schema/api/apps.v1.js";
 import type { Service } from "../../kinds/schema/api/core.v1.js";
-import type { EndpointSlice } from "../../kinds/schema/api/discovery.v1.js";
 import { badRequest, custom, notFound } from "../../server/errors.js";
 import { type ControlRoutes, required, Takeover } from "../../server/http/control.js";
 import type { Calls } from "../calls/index.js";
 import type { ControlPlane } from "../controlplane.js";
 import { splice } from "./messages.js";
+import { followPorts } from "./ports.js";
 import { RunSession } from "./session.js";
 
 const WORKLOADS = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
@@ -25,19 +25,14 @@ function containerIn({ metadata, spec }: DeploymentSpec["template"], wanted: str
 
 export function runRoutes({ pods, informers, client }: ControlPlane, get: Calls["get"]): ControlRoutes {
   const sessions = new Map<string, RunSession>();
-  const services = (namespace?: string) => informers.informer<As<Service>>(SERVICES).list(namespace);
 
   const targetPorts = ({ metadata }: Pod): number[] =>
-    services(metadata.namespace)
+    informers
+      .informer<As<Service>>(SERVICES)
+      .list(metadata.namespace)
       .filter(({ spec }) => spec?.selector && matchesLabelSelector({ matchLabels: spec.selector }, metadata.labels))
       .flatMap(({ spec }) => spec?.ports ?? [])
       .flatMap(({ targetPort }) => (typeof targetPort === "number" ? [targetPort] : []));
-
-  function clusterPorts(): number[] {
-    const slices = informers.informer<As<EndpointSlice>>(ENDPOINT_SLICES).list();
-    const all = [...services().flatMap(({ spec }) => spec?.ports ?? []), ...slices.flatMap(({ ports }) => ports ?? [])];
-    return [...new Set(all.flatMap(({ port }) => port ?? []))].sort((a, b) => a - b);
-  }
 
   function sessionIn(query: URLSearchParams): RunSession {
     const session = sessions.get(required(query, "run"));
@@ -62,11 +57,13 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Calls[
       return new Takeover((connection) => {
         if (sessions.has(id)) return void connection.destroy();
         const stop = pods.standIn((pod, spec) => (spec.name === container && isMeant(pod) ? session.standIn(pod, spec) : undefined));
+        const ports = query.get("network") === "pod" ? followPorts(informers) : undefined;
         const onEnd = (): void => {
           stop();
+          ports?.stop();
           sessions.delete(id);
         };
-        const session = new RunSession(connection, { id, targetPorts, onEnd, ...(query.get("network") === "pod" && { clusterPorts }) });
+        const session = new RunSession(connection, { id, targetPorts, onEnd, clusterPorts: ports?.list });
         sessions.set(id, session);
         // the workload replaces its simulated pods
         for (const pod of informers.informer<Pod>(PODS).list(namespace).filter(isMeant))

@@ -15,7 +15,7 @@ export interface SessionOptions {
   readonly id: string;
   /** The ports of the Services that select the pod, as the pod has them. */
   targetPorts(pod: Pod): readonly number[];
-  /** The ports of all Services and their endpoints. Absent: the process has no network of its own. */
+  /** The ports of all Services and their endpoints: the same array until they change. Absent: the process has no network of its own. */
   clusterPorts?(): readonly number[];
   onEnd(): void;
 }
@@ -30,7 +30,8 @@ interface RunMember {
   end(code: number): void;
 }
 
-interface ProcessOwner extends RunMember {
+interface ProcessOwner {
+  readonly member: RunMember;
   readonly start: number;
   readonly told: RunContainer;
   /** The files of each mount as they were last sent. */
@@ -56,7 +57,7 @@ export class RunSession {
   private readonly timer = setInterval(() => this.look(), LOOK_MS).unref();
   private owner: ProcessOwner | undefined;
   private last = 0;
-  private sentPorts = "";
+  private sentPorts: readonly number[] | undefined;
   private isOver = false;
 
   constructor(
@@ -70,7 +71,7 @@ export class RunSession {
 
   /** The network of the pod that owns the process. */
   get network(): NetworkStack | undefined {
-    return this.owner?.process.machine.network;
+    return this.owner?.member.process.machine.network;
   }
 
   /** The program of a container. */
@@ -82,7 +83,7 @@ export class RunSession {
         end = resolve;
       });
       const member: RunMember = { pod, container, config, process, end };
-      const isOwner = (): boolean => this.owner?.process === process;
+      const isOwner = (): boolean => this.owner?.member === member;
       process.on("TERM", () => (isOwner() && !this.owner?.isReplaced ? this.signal("SIGTERM") : end(0)));
       const stopRelay = process.machine.network.relay((port, isLocal) => this.knock(member, port, isLocal));
       this.members.add(member);
@@ -114,18 +115,18 @@ export class RunSession {
     const newest = [...this.members].sort((a, b) => madeAt(a) - madeAt(b)).at(-1);
     if (this.owner || this.isOver || !newest) return;
     const told = runContainer(newest.pod, newest.container, newest.config);
-    this.owner = { ...newest, start: ++this.last, told, sent: filesOf(newest.config) };
+    this.owner = { member: newest, start: ++this.last, told, sent: filesOf(newest.config) };
     this.tellPorts();
     this.send({ type: "start", start: this.owner.start, container: told });
   }
 
   private replaceOwner(member: RunMember): void {
     const { owner } = this;
-    if (!owner || owner.isReplaced || templateOf(member) === templateOf(owner) || madeAt(member) < madeAt(owner)) return;
+    if (!owner || owner.isReplaced || templateOf(member) === templateOf(owner.member) || madeAt(member) < madeAt(owner.member)) return;
     owner.isReplaced = true;
     this.signal("SIGTERM");
-    const { terminationGracePeriodSeconds: seconds = 30 } = owner.pod.spec;
-    owner.process.after(Number(seconds) * 1000, () => this.owner === owner && this.signal("SIGKILL"));
+    const { terminationGracePeriodSeconds: seconds = 30 } = owner.member.pod.spec;
+    owner.member.process.after(Number(seconds) * 1000, () => this.owner === owner && this.signal("SIGKILL"));
   }
 
   private signal(signal: "SIGTERM" | "SIGKILL"): void {
@@ -134,9 +135,9 @@ export class RunSession {
 
   private async knock(member: RunMember, port: number, isLocal: boolean): Promise<((connection: Duplex) => void) | undefined> {
     const { owner } = this;
-    if (!owner || (owner.isReplaced && templateOf(member) !== templateOf(owner))) return undefined;
+    if (!owner || (owner.isReplaced && templateOf(member) !== templateOf(owner.member))) return undefined;
     const id = ++this.last;
-    this.send({ type: "connect", id, port, isLocal, isNamed: owner.told.ports.includes(port) || this.options.targetPorts(owner.pod).includes(port) });
+    this.send({ type: "connect", id, port, isLocal, isNamed: owner.told.ports.includes(port) || this.options.targetPorts(owner.member.pod).includes(port) });
     const tunnel = await new Promise<Duplex | undefined>((resolve) => this.knocking.set(id, resolve));
     return tunnel && ((connection) => splice(connection, tunnel));
   }
@@ -148,7 +149,7 @@ export class RunSession {
       this.knocking.delete(message.id);
     } else if (message.type === "ask") void this.answer(message.id, Buffer.from(message.message, "base64"));
     else if (owner?.start !== message.start) return;
-    else if (message.type === "output") owner.process[message.stream].write(Buffer.from(message.bytes, "base64")).catch(() => {});
+    else if (message.type === "output") owner.member.process[message.stream].write(Buffer.from(message.bytes, "base64")).catch(() => {});
     else if (message.isLast) this.end(message.code | 0);
     else this.exited(owner, message.code | 0);
   }
@@ -156,8 +157,8 @@ export class RunSession {
   private exited(owner: ProcessOwner, code: number): void {
     this.owner = undefined;
     if (!owner.isReplaced) {
-      for (const member of this.members) if (member.process === owner.process) this.members.delete(member);
-      owner.end(code);
+      this.members.delete(owner.member);
+      owner.member.end(code);
     }
     this.chooseOwner();
   }
@@ -170,16 +171,16 @@ export class RunSession {
   }
 
   private tellPorts(): void {
-    const ports = this.options.clusterPorts?.() ?? [];
-    if (String(ports) !== this.sentPorts) this.send({ type: "ports", ports });
-    this.sentPorts = String(ports);
+    const ports = this.options.clusterPorts?.();
+    if (ports && ports !== this.sentPorts) this.send({ type: "ports", ports });
+    this.sentPorts = ports;
   }
 
   private look(): void {
     const { owner } = this;
     if (!owner) return;
     this.tellPorts();
-    for (const [mount, files] of filesOf(owner.config).entries()) {
+    for (const [mount, files] of filesOf(owner.member.config).entries()) {
       if (files && files !== owner.sent[mount]) this.send({ type: "files", mount, files: runFiles(files) });
       owner.sent[mount] = files;
     }
@@ -192,7 +193,7 @@ export class RunSession {
     clearInterval(this.timer);
     this.options.onEnd();
     for (const refuse of this.knocking.values()) refuse(undefined);
-    for (const member of this.members) member.end(member.process === this.owner?.process ? code : 0);
+    for (const member of this.members) member.end(member === this.owner?.member ? code : 0);
     this.owner = undefined;
   }
 }

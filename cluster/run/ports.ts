@@ -1,0 +1,52 @@
+/** The ports of all Services and their endpoints. A process with its pod's network can connect only to ports on which `mockube run` listens. */
+import type { Informers, ResourceRef } from "../../client/index.js";
+import { type As, ENDPOINT_SLICES, type KubeObject, SERVICES } from "../../controllers/runtime/api.js";
+import type { Service } from "../../kinds/schema/api/core.v1.js";
+import type { EndpointSlice } from "../../kinds/schema/api/discovery.v1.js";
+
+export interface ClusterPorts {
+  /** In rising order. It is the same array until the ports change. */
+  list(): readonly number[];
+  stop(): void;
+}
+
+type Ports = readonly { readonly port?: number }[] | null | undefined;
+
+/** Follows the changes, because the ports are asked for with each DNS question of the process. */
+export function followPorts(informers: Informers): ClusterPorts {
+  /** The ports of each object by its UID, and how often each port is among them. */
+  const named = new Map<string, readonly number[]>();
+  const uses = new Map<number, number>();
+  let sorted: readonly number[] | undefined;
+
+  function count(port: number, change: 1 | -1): void {
+    const now = (uses.get(port) ?? 0) + change;
+    if (now === 0 || !uses.has(port)) sorted = undefined;
+    if (now === 0) uses.delete(port);
+    else uses.set(port, now);
+  }
+
+  function set({ metadata: { uid = "" } }: KubeObject, given: Ports): void {
+    const ports = (given ?? []).flatMap(({ port }) => port ?? []);
+    for (const port of ports) count(port, 1);
+    for (const port of named.get(uid) ?? []) count(port, -1);
+    if (ports.length > 0) named.set(uid, ports);
+    else named.delete(uid);
+  }
+
+  function follow<T extends KubeObject>(resource: ResourceRef, portsOf: (object: T) => Ports): () => void {
+    const changed = (object: T): void => set(object, portsOf(object));
+    return informers.informer<T>(resource).handle({ add: changed, update: changed, delete: (object) => set(object, []) });
+  }
+
+  const stops = [follow<As<Service>>(SERVICES, ({ spec }) => spec?.ports), follow<As<EndpointSlice>>(ENDPOINT_SLICES, ({ ports }) => ports)];
+  return {
+    list() {
+      sorted ??= [...uses.keys()].sort((a, b) => a - b);
+      return sorted;
+    },
+    stop() {
+      for (const stop of stops) stop();
+    },
+  };
+}

@@ -1,0 +1,40 @@
+import { describe, expect, it } from "vitest";
+import { createInformers } from "../../../client/index.js";
+import { followPorts } from "../../../cluster/run/ports.js";
+import { world } from "../../pipeline/world.js";
+
+const service = (name: string, port: number) => ({ metadata: { name }, spec: { ports: [{ port }] } });
+
+async function followed() {
+  const made = await world();
+  await made.create("services", service("a", 8080));
+  return { made, ports: followPorts(createInformers(made.services)) };
+}
+
+describe("the ports of a cluster, for mockube run", () => {
+  it("are those of Services and EndpointSlices, in rising order", async () => {
+    const { made, ports } = await followed();
+    await made.create("services", service("b", 443));
+    await made.create("endpointslices", { metadata: { name: "b" }, addressType: "IPv4", endpoints: [], ports: [{ port: 9443 }] });
+    expect(ports.list()).toEqual([443, 8080, 9443]);
+    await made.patch("services/a", { spec: { ports: [{ port: 81 }] } });
+    await made.remove("endpointslices/b");
+    expect(ports.list()).toEqual([81, 443]);
+  });
+  it("stay the same array while any object names them", async () => {
+    const { made, ports } = await followed();
+    const first = ports.list();
+    await made.create("services", service("b", 8080));
+    await made.remove("services/a");
+    await made.patch("services/b", { metadata: { labels: { a: "b" } } });
+    expect(ports.list()).toBe(first);
+    await made.remove("services/b");
+    expect(ports.list()).toEqual([]);
+  });
+  it("are not followed after the run", async () => {
+    const { made, ports } = await followed();
+    ports.stop();
+    await made.create("services", service("b", 443));
+    expect(ports.list()).toEqual([8080]);
+  });
+});
