@@ -1,7 +1,8 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { NodePool } from "../cluster/index.js";
 import type { Node } from "../controllers/runtime/api.js";
-import { type NodeMachine, nodeOf, POOL, ZONE, ZONES } from "../kubelet/node/pools.js";
+import { type NodeMachine, nodeOf, POOL, ZONES } from "../kubelet/node/pools.js";
+import { ZONE } from "../kinds/core/node/labels.js";
 import { type ClusterApi, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
 import { CliError } from "./errors.js";
 import { number } from "./flags.js";

@@ -2,6 +2,7 @@
 import type { Informers } from "../client/client.js";
 import type { ServicePort } from "../kinds/schema/api/core.v1.js";
 import type { Place, Protocol, Route } from "../programs/container.js";
+import { ZONE } from "../kinds/core/node/labels.js";
 import { type Addresses, internalAddress, isWithin } from "./addresses.js";
 import { createAffinity } from "./affinity.js";
 import { isProxied, type StoredService, servicesIn, slicesByService } from "./endpoints.js";
@@ -10,7 +11,6 @@ import { type TrafficOrigin, type ServiceEndpoint, selectEndpoints } from "./top
 
 const BY_ADDRESS = "proxy/address";
 const BY_NODE_PORT = "proxy/nodeport";
-const ZONE = "topology.kubernetes.io/zone";
 
 interface ProxyOptions {
   readonly informers: Informers;

@@ -5,6 +5,7 @@
 import { quantityMilliValue } from "../../apimachinery/quantity.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { isNodeReady } from "../runtime/nodes.js";
+import { ZONE } from "../../kinds/core/node/labels.js";
 import { type AddressType, type Endpoint, type EndpointSlice, endpointsOf } from "./slices.js";
 
 /** The part of all processors that each zone has; at least two zones. */
@@ -19,7 +20,7 @@ export interface HintEvent {
 
 /** How much more than its share a zone's endpoints may have to do. */
 const OVERLOAD = 0.2;
-export const zoneOf = ({ metadata }: KubeObject): string | undefined => metadata.labels?.["topology.kubernetes.io/zone"];
+export const zoneOf = ({ metadata }: KubeObject): string | undefined => metadata.labels?.[ZONE];
 const CONTROL_PLANE = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
 
 const add = (counts: PerZone, zone: string, n: number): void => {

@@ -6,9 +6,9 @@ import type { ClusterEnvironment } from "../runtime/environment.js";
 import { isAlreadyExists, unless } from "../runtime/errors.js";
 import { createQueue, stoppable } from "../runtime/queue.js";
 import type { ControllerContext, RunningController } from "../runtime/types.js";
+import { ZONE } from "../../kinds/core/node/labels.js";
 import { azureDiskLimit, ebsLimit, isUnlimited, persistentDiskLimit } from "./attachlimits.js";
 
-const ZONE = "topology.kubernetes.io/zone";
 const MIGRATED = ["aws-ebs", "azure-disk", "azure-file", "cinder", "gce-pd", "portworx-volume", "vsphere-volume"].map((name) => `kubernetes.io/${name}`);
 
 interface Machine {

@@ -16,6 +16,7 @@ import {
   type StorageClass,
 } from "../volume/api.js";
 import { findMatchingVolume, requestedStorage, volumeFitsNode } from "../volume/match.js";
+import { ZONE } from "../../kinds/core/node/labels.js";
 import { type CapacityFacts, hasEnoughCapacity } from "./capacity.js";
 import type { LimitFacts } from "./limits.js";
 import type { NodeInfo } from "./nodeinfo.js";
@@ -170,13 +171,13 @@ export function chooseVolumes(claims: PodClaims, node: NodeInfo, facts: VolumeFa
 }
 
 export const ZONE_LABELS = [
-  "topology.kubernetes.io/zone",
+  ZONE,
   "topology.kubernetes.io/region",
   "failure-domain.beta.kubernetes.io/zone",
   "failure-domain.beta.kubernetes.io/region",
 ] as const;
 const ZONE_NAMES: Readonly<Record<string, string>> = {
-  "failure-domain.beta.kubernetes.io/zone": "topology.kubernetes.io/zone",
+  "failure-domain.beta.kubernetes.io/zone": ZONE,
   "failure-domain.beta.kubernetes.io/region": "topology.kubernetes.io/region",
 };
 

@@ -3,6 +3,7 @@ import type { Node } from "../../controllers/runtime/api.js";
 import { CONTROLLER_ATTACHES } from "../../controllers/runtime/attachables.js";
 import type { Taint } from "../../kinds/schema/api/core.v1.js";
 import { createSubnets } from "../subnets.js";
+import { ZONE } from "../../kinds/core/node/labels.js";
 import { DEFAULT_CAPACITY } from "./status.js";
 
 /** What nodes of one pool have in common. */
@@ -28,7 +29,6 @@ export interface NodePool extends NodeMachine {
 /** Label of a Node: the name of its pool. */
 export const POOL = "mockube.dev/node-pool";
 export const ZONES: readonly string[] = ["local-a", "local-b", "local-c"];
-export const ZONE = "topology.kubernetes.io/zone";
 
 /** The region of a zone: `us-east-1` for `us-east-1a`, `europe-west1` for `europe-west1-b`. */
 const regionOf = (zone: string): string => /^(.*\d)[a-z]$|^(.+)-[a-z\d]$/.exec(zone)?.slice(1).find(Boolean) ?? "local";

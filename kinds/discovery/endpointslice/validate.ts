@@ -7,6 +7,7 @@ import { semanticEqual } from "../../validation/equality.js";
 import { isIPv4String, isIPv6String, isValidIP, isValidIPForLegacyField } from "../../../apimachinery/ip.js";
 import { validateKubeObjectMeta, validateLabels, validateImmutableType } from "../../validation/metadata.js";
 import { isFullyQualifiedDomainName, isValidLabelValue, nameIsDNSSubdomain } from "../../../apimachinery/names.js";
+import { ZONE } from "../../core/node/labels.js";
 
 const ADDRESS_TYPES = ["FQDN", "IPv4", "IPv6"];
 const MAX_TOPOLOGY_LABELS = 16;
@@ -14,7 +15,6 @@ const MAX_ADDRESSES = 100;
 const MAX_PORTS = 20000;
 const MAX_ENDPOINTS = 1000;
 const MAX_HINTS = 8;
-const ZONE = "topology.kubernetes.io/zone";
 
 function validateAddress(type: string, address: string, list: string, i: number): FieldError[] {
   const path = `${list}[${i}]`;
