@@ -9,6 +9,14 @@ describe("tests of what has changed", () => {
     expect(near).toContain("test/controllers/statefulset/plan.test.ts");
     expect(near.filter((test) => /acceptance|wire|cli/.test(test))).toEqual([]);
   });
+  it("are the nearest ones where no test imports it within two steps", () => {
+    const near = testsNear(ROOT, new Set([path.join(ROOT, "cel/recovery.ts")]));
+    expect(near).toContain("test/cel/compile.test.ts");
+    expect(near.filter((test) => /acceptance|wire/.test(test))).toEqual([]);
+  });
+  it("are none for a file that nothing imports", () => {
+    expect(testsNear(ROOT, new Set([path.join(ROOT, "LICENSE")]))).toEqual([]);
+  });
   it("are the test itself where that has changed", () => {
     expect(testsNear(ROOT, new Set([import.meta.filename]))).toEqual(["test/presubmit/near.test.ts"]);
   });

@@ -5,34 +5,44 @@ import path from "node:path";
 /** How many imports may lie between a test and a changed file. With more steps, every change would affect all tests that use a cluster. */
 const STEPS = 2;
 
+const git = (root: string, ...words: string[]): string[] => execFileSync("git", words, { cwd: root, encoding: "utf8" }).split("\n").filter(Boolean);
+
 /** The full paths of new files, and of files that differ from the last commit or from `since`. */
 function changedFiles(root: string, since?: string): ReadonlySet<string> {
-  const git = (...words: string[]): string[] => execFileSync("git", words, { cwd: root, encoding: "utf8" }).split("\n").filter(Boolean);
-  const files = [...git("diff", "--name-only", "--relative", since ?? "HEAD"), ...git("ls-files", "--others", "--exclude-standard")];
+  const files = [...git(root, "diff", "--name-only", "--relative", since ?? "HEAD"), ...git(root, "ls-files", "--others", "--exclude-standard")];
   return new Set(files.map((file) => path.join(root, file)));
 }
 
 function importsOf(file: string): string[] {
   if (!existsSync(file)) return [];
   const found = readFileSync(file, "utf8").matchAll(/(?:\bfrom|\bimport\(?)\s*"(\.[^"]+)"/g);
-  return [...found].map(([, name = ""]) => path.join(path.dirname(file), name.replace(/\.js$/, ".ts")));
+  return [...found].flatMap(([, name = ""]) => [".ts", ".tsx"].map((ending) => path.join(path.dirname(file), name.replace(/\.js$/, ending))));
 }
 
-/** The tests that have changed, or that import changed files. */
+/** For each file, the files that import it. */
+function importersIn(root: string): ReadonlyMap<string, readonly string[]> {
+  const importers = new Map<string, string[]>();
+  for (const name of git(root, "ls-files", "--cached", "--others", "--exclude-standard", "*.ts", "*.tsx")) {
+    const file = path.join(root, name);
+    for (const imported of importsOf(file)) importers.set(imported, [...(importers.get(imported) ?? []), file]);
+  }
+  return importers;
+}
+
+const isTest = (file: string): boolean => file.endsWith(".test.ts") && existsSync(file);
+
+/** The tests that have changed, or that import changed files. A file that no test reaches within `STEPS` gets the nearest ones. */
 export function testsNear(root: string, changed: ReadonlySet<string>): string[] {
-  const known = new Map<string, readonly string[]>();
-  const reaches = (file: string, steps: number): boolean => {
-    if (changed.has(file)) return true;
-    if (steps === 0) return false;
-    let imports = known.get(file);
-    if (!imports) {
-      imports = importsOf(file);
-      known.set(file, imports);
+  const importers = importersIn(root);
+  const near = (file: string): string[] => {
+    const reached = new Set([file]);
+    for (let step = 0, last = [file]; last.length > 0 && (step < STEPS || ![...reached].some(isTest)); step++) {
+      last = [...new Set(last.flatMap((one) => importers.get(one) ?? []))].filter((one) => !reached.has(one));
+      for (const one of last) reached.add(one);
     }
-    return imports.some((next) => reaches(next, steps - 1));
+    return [...reached].filter(isTest);
   };
-  const tests = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard", "*.test.ts"], { cwd: root, encoding: "utf8" });
-  return tests.split("\n").filter((test) => test !== "" && reaches(path.join(root, test), STEPS));
+  return [...new Set([...changed].flatMap(near))].map((test) => path.relative(root, test).replaceAll(path.sep, "/")).sort();
 }
 
 /** The tests for `vitest --changed`; undefined: all. Vitest itself would run all tests that import a changed file through any number of steps. */
