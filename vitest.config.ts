@@ -24,7 +24,7 @@ export default defineConfig({
       GOMAXPROCS: "1",
       // Tests ask no server that has a certificate of a public authority. Node would parse all of these in each process, which takes longer than its start
       NODE_EXTRA_CA_CERTS: "",
-      NODE_OPTIONS: "--use-openssl-ca",
+      NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --use-openssl-ca`,
       SSL_CERT_FILE: devNull,
       SSL_CERT_DIR: devNull,
       ...memoryFolder(),

@@ -7,11 +7,9 @@ import { findProgram } from "./program.js";
 const NAMES = ["chromium", "chromium-browser", "google-chrome"];
 /** Stops Chromium from connecting to anything outside this machine. */
 const QUIET = ["--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run", "--disable-quic", "--disable-gpu"];
-/**
- * Chromium takes only the last list of features, so this one replaces Playwright's. It has those that ask servers elsewhere, and the popups of the address
- * bar: no test sees them, but each window loads them, which costs more than a page of ours.
- */
+/** Features that ask servers elsewhere, or hold back pages. Playwright turns them off, too, but Chromium takes only the last list: ours. */
 const UNUSED = ["MediaRouter", "OptimizationHints", "NetworkTimeServiceQuerying", "PreconnectToSearch", "AimEnabled", "HttpsUpgrades", "PaintHolding"];
+/** No test sees the popups of the address bar, but each window would load them, which costs more than a page of ours. */
 const POPUPS = ["WebUIOmniboxPopup", "WebUIOmniboxAimPopup"];
 
 /** MOCKUBE_CHROMIUM can name a browser that is not on the PATH. */
