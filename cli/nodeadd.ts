@@ -2,7 +2,7 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import type { NodePool } from "../cluster/index.js";
 import type { Node } from "../controllers/runtime/api.js";
 import { type NodeMachine, nodeOf, POOL, ZONES } from "../kubelet/node/pools.js";
-import { ZONE } from "../kinds/core/node/labels.js";
+import { BETA_ZONE, HOSTNAME, ZONE } from "../kinds/core/node/labels.js";
 import { type ClusterApi, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
 import { CliError } from "./errors.js";
 import { number } from "./flags.js";
@@ -42,7 +42,7 @@ interface NodeTemplate {
 /** Taints that the control plane sets, and those of `kubectl cordon`. */
 const isPassing = (key: string): boolean => key.startsWith("node.kubernetes.io/") || key.startsWith("node.cloudprovider.kubernetes.io/");
 /** Labels that each node has for itself. */
-const OWN = ["kubernetes.io/hostname", ZONE, "failure-domain.beta.kubernetes.io/zone"];
+const OWN = [HOSTNAME, ZONE, BETA_ZONE];
 
 /** What further nodes of a pool are like. */
 function likeNewest(nodes: readonly Node[]): NodeTemplate {

@@ -11,6 +11,9 @@ import { hold } from "../namespaces/holder.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
 import { createNames, MACHINE_ADDRESS } from "./names.js";
 
+/** A program of this machine may listen on 127.0.0.1 or on ::1. */
+export const connectToMachine = (port: number): Socket => connect({ host: "localhost", port, autoSelectFamily: true, noDelay: true });
+
 /** Runs in the gateway. $1 is a process in the pod's namespace, $2 the pod's address. As in containers, each user may listen on low ports. */
 const SETUP = `
 ip link set lo up
@@ -80,7 +83,7 @@ export async function openPodNetwork(tools: NamespaceTools, owner: number, { add
     const { localAddress: to = "", localPort: port = 0 } = socket;
     socket.allowHalfOpen = true;
     socket.setNoDelay().on("error", () => socket.destroy());
-    if (to === MACHINE_ADDRESS) return splice(socket, connect({ host: "localhost", port, autoSelectFamily: true, noDelay: true }));
+    if (to === MACHINE_ADDRESS) return splice(socket, connectToMachine(port));
     if (names.isOutside(to)) return splice(socket, connect({ host: to, port, noDelay: true }));
     const tunnel = await cluster.connect(to, port).catch(() => undefined);
     if (tunnel) splice(socket, tunnel);

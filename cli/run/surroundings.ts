@@ -1,7 +1,7 @@
 /** Prepares what one start of the process finds around it: files, variables, and a network. */
 import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
-import { connect, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import path from "node:path";
 import type { RunContainer, RunFile, WantedPort } from "../../cluster/run/messages.js";
 import { removeFolder, temporaryFolder } from "../../cluster/temporary/index.js";
@@ -13,7 +13,7 @@ import { warn } from "../print.js";
 import type { RunFlags } from "./index.js";
 import { openMounts, wordsToJoin } from "./mounts.js";
 import { argumentsOf, isWithin, kubeconfigFor, variablesOf, withRoot } from "./plan.js";
-import { type ClusterSide, openPodNetwork, type PodNetwork } from "./podnetwork.js";
+import { type ClusterSide, connectToMachine, openPodNetwork, type PodNetwork } from "./podnetwork.js";
 import { linkVolumes, type PlacedVolume, placeVolumes, volumeFolder, writeVolume } from "./volumes.js";
 
 export interface RunSettings {
@@ -36,7 +36,7 @@ export interface Surroundings {
 }
 
 async function connectHere(port: number): Promise<Socket> {
-  const socket = connect({ host: "localhost", port, autoSelectFamily: true, noDelay: true });
+  const socket = connectToMachine(port);
   await once(socket, "connect");
   return socket;
 }

@@ -1,6 +1,7 @@
 import { cloneJson } from "../../apimachinery/exact.js";
 import { groupOf } from "../../kinds/kind.js";
 import type { KubeObject, OwnerReference } from "../../kinds/object.js";
+import { REGION, ZONE } from "../../kinds/core/node/labels.js";
 import { isBuiltIn } from "./groups.js";
 
 /**
@@ -72,7 +73,7 @@ const LABELS: Readonly<Record<string, readonly string[]>> = {
   "/Namespace": ["kubernetes.io/metadata.name"],
   "batch/Job": JOB_LABELS,
   // copied from the node
-  "/Pod": ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"],
+  "/Pod": [REGION, ZONE],
 };
 
 /** Removes the fields outside of metadata that the server and its controllers set, by kind. */

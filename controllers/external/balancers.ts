@@ -8,6 +8,7 @@ import { isNotFound, messageOf, unless } from "../runtime/errors.js";
 import { createQueue, stoppable } from "../runtime/queue.js";
 import type { Controller } from "../runtime/types.js";
 import { changeObject } from "../runtime/writes.js";
+import { REGION } from "../../kinds/core/node/labels.js";
 import { addressesOf, balancerAddresses, CLEANUP, concernsBalancer, hasCleanup, isBalanced, neededStep } from "./plan.js";
 import { refusedBalancer } from "./words.js";
 
@@ -43,7 +44,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
       const behind = balanced();
       if (behind === "") tell("UnAvailableLoadBalancer", "There are no available nodes for LoadBalancer", "Warning");
       hosts.set(keyOf(service), behind);
-      const region = nodes.list()[0]?.metadata.labels?.["topology.kubernetes.io/region"];
+      const region = nodes.list()[0]?.metadata.labels?.[REGION];
       const isTaken = (ip: string): boolean => services.byIndex(BY_ADDRESS, ip).length > 0;
       const present = addressesOf(service);
       const found = present.length > 0 ? present : balancerAddresses(environment, service, { region, isTaken });

@@ -1,7 +1,7 @@
 /** How fast nodes may be emptied, by zone. Times in milliseconds. Source: pkg/controller/nodelifecycle handleDisruption, scheduler/rate_limited_queue.go. */
 import type { Node } from "../runtime/api.js";
 import { isNodeReady } from "../runtime/nodes.js";
-import { ZONE } from "../../kinds/core/node/labels.js";
+import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../kinds/core/node/labels.js";
 
 /** Nodes a second: --node-eviction-rate, --secondary-node-eviction-rate. */
 const RATE = 0.1;
@@ -13,8 +13,8 @@ const UNHEALTHY = 0.55;
 
 /** Source: component-helpers node/topology GetZoneKey. */
 export function zoneOf({ metadata: { labels = {} } }: Node): string {
-  const zone = labels["failure-domain.beta.kubernetes.io/zone"] ?? labels[ZONE] ?? "";
-  const region = labels["failure-domain.beta.kubernetes.io/region"] ?? labels["topology.kubernetes.io/region"] ?? "";
+  const zone = labels[BETA_ZONE] ?? labels[ZONE] ?? "";
+  const region = labels[BETA_REGION] ?? labels[REGION] ?? "";
   return zone || region ? `${region}:\u0000:${zone}` : "";
 }
 

@@ -2,7 +2,7 @@
  * How controller and kubelet name a volume that is attached to nodes. Pure. Sources: k8s.io/csi-translation-lib, pkg/volume/util (GetUniqueVolumeName,
  * GetVolumesInUse), pkg/volume/csi csi_plugin.go.
  */
-import { ZONE } from "../../kinds/core/node/labels.js";
+import { BETA_ZONE, ZONE } from "../../kinds/core/node/labels.js";
 import type { CSIDriver, Node, PersistentVolume } from "./api.js";
 
 /** On a Node: the controller attaches its volumes, not its kubelet. */
@@ -35,7 +35,7 @@ const named = (driver: string | undefined, handle: string): Attachable | undefin
 /** The handle of a GCE disk contains the volume's zone or region. */
 function gceHandle(volume: PersistentVolume, disk: string): string {
   const labels = volume.metadata.labels ?? {};
-  const zones = (labels[ZONE] ?? labels["failure-domain.beta.kubernetes.io/zone"] ?? "").split("__");
+  const zones = (labels[ZONE] ?? labels[BETA_ZONE] ?? "").split("__");
   if (zones.length === 1) return `projects/UNSPECIFIED/zones/${zones[0] || "UNSPECIFIED"}/disks/${disk}`;
   return `projects/UNSPECIFIED/regions/${zones[0].replace(/-[^-]*$/, "")}/disks/${disk}`;
 }

@@ -4,13 +4,11 @@
  */
 import type { ContainerPort, PodAffinityTerm } from "../../kinds/schema/api/core.v1.js";
 import { claimKeysOf, keyOf, type Node, type Pod } from "../volume/api.js";
-import { ZONE } from "../../kinds/core/node/labels.js";
+import { HOSTNAME, ZONE } from "../../kinds/core/node/labels.js";
 import { attaches } from "./limits.js";
 import { MatchingPods, type PodMatcher, type PodsByNode } from "./matchingpods.js";
 import { PlacedPreferences } from "./preferences.js";
 import { addTo, fromList, noResources, podRequests, type SchedulerResources } from "./resources.js";
-
-export const HOSTNAME = "kubernetes.io/hostname";
 
 export interface HostPort {
   readonly ip: string;

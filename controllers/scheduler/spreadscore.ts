@@ -1,10 +1,10 @@
 /** How well a node spreads the pods of a group. Pure. Source: pkg/scheduler/framework/plugins/podtopologyspread scoring.go, plugin.go systemDefaultConstraints. */
 import type { Selector } from "../../kinds/labels.js";
 import type { Pod } from "../volume/api.js";
-import { ZONE } from "../../kinds/core/node/labels.js";
+import { HOSTNAME, ZONE } from "../../kinds/core/node/labels.js";
 import { matchesNodeAffinity } from "./nodeaffinity.js";
 import type { PodsByNode } from "./matchingpods.js";
-import { type ClusterInfo, HOSTNAME, type NodeInfo, type PodInfo } from "./nodeinfo.js";
+import type { ClusterInfo, NodeInfo, PodInfo } from "./nodeinfo.js";
 import { hasTopology, isIncluded, selectedPods, spreadConstraints } from "./spread.js";
 
 const DEFAULTS = [

@@ -16,7 +16,7 @@ import {
   type StorageClass,
 } from "../volume/api.js";
 import { findMatchingVolume, requestedStorage, volumeFitsNode } from "../volume/match.js";
-import { ZONE } from "../../kinds/core/node/labels.js";
+import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../kinds/core/node/labels.js";
 import { type CapacityFacts, hasEnoughCapacity } from "./capacity.js";
 import type { LimitFacts } from "./limits.js";
 import type { NodeInfo } from "./nodeinfo.js";
@@ -170,15 +170,10 @@ export function chooseVolumes(claims: PodClaims, node: NodeInfo, facts: VolumeFa
   return reasons.length ? { reasons } : { bindings, provisions };
 }
 
-export const ZONE_LABELS = [
-  ZONE,
-  "topology.kubernetes.io/region",
-  "failure-domain.beta.kubernetes.io/zone",
-  "failure-domain.beta.kubernetes.io/region",
-] as const;
+export const ZONE_LABELS = [ZONE, REGION, BETA_ZONE, BETA_REGION] as const;
 const ZONE_NAMES: Readonly<Record<string, string>> = {
-  "failure-domain.beta.kubernetes.io/zone": ZONE,
-  "failure-domain.beta.kubernetes.io/region": "topology.kubernetes.io/region",
+  [BETA_ZONE]: ZONE,
+  [BETA_REGION]: REGION,
 };
 
 /** VolumeZone: labels of a bound volume name its zones, joined by `__`. A node without zone labels is in all of them. */

@@ -1,11 +1,12 @@
 import { isValidLabelValue } from "../../apimachinery/names.js";
+import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../core/node/labels.js";
 
 /** Deprecated node labels. Source: pkg/api/node/util.go. */
 const DEPRECATED: Readonly<Record<string, string>> = {
   "beta.kubernetes.io/arch": 'deprecated since v1.14; use "kubernetes.io/arch" instead',
   "beta.kubernetes.io/os": 'deprecated since v1.14; use "kubernetes.io/os" instead',
-  "failure-domain.beta.kubernetes.io/region": 'deprecated since v1.17; use "topology.kubernetes.io/region" instead',
-  "failure-domain.beta.kubernetes.io/zone": 'deprecated since v1.17; use "topology.kubernetes.io/zone" instead',
+  [BETA_REGION]: 'deprecated since v1.17; use "topology.kubernetes.io/region" instead',
+  [BETA_ZONE]: 'deprecated since v1.17; use "topology.kubernetes.io/zone" instead',
   "beta.kubernetes.io/instance-type": 'deprecated since v1.17; use "node.kubernetes.io/instance-type" instead',
   "app.kubernetes.io/created-by": "deprecated since v1.9",
   "scheduler.alpha.kubernetes.io/preferAvoidPods": "deprecated since v1.22; use Taints and Tolerations instead",
@@ -17,8 +18,8 @@ export const deprecatedNodeLabel = (key: string): string | undefined => (Object.
 
 /** beta label → the label that replaced it. Source: pkg/apis/core/validation betaToGALabel. */
 export const BETA_TO_GA: Readonly<Record<string, string>> = {
-  "failure-domain.beta.kubernetes.io/zone": "topology.kubernetes.io/zone",
-  "failure-domain.beta.kubernetes.io/region": "topology.kubernetes.io/region",
+  [BETA_ZONE]: ZONE,
+  [BETA_REGION]: REGION,
   "beta.kubernetes.io/os": "kubernetes.io/os",
   "beta.kubernetes.io/arch": "kubernetes.io/arch",
   "beta.kubernetes.io/instance-type": "node.kubernetes.io/instance-type",

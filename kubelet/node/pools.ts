@@ -3,7 +3,7 @@ import type { Node } from "../../controllers/runtime/api.js";
 import { CONTROLLER_ATTACHES } from "../../controllers/runtime/attachables.js";
 import type { Taint } from "../../kinds/schema/api/core.v1.js";
 import { createSubnets } from "../subnets.js";
-import { ZONE } from "../../kinds/core/node/labels.js";
+import { BETA_REGION, BETA_ZONE, HOSTNAME, REGION, ZONE } from "../../kinds/core/node/labels.js";
 import { DEFAULT_CAPACITY } from "./status.js";
 
 /** What nodes of one pool have in common. */
@@ -48,13 +48,13 @@ export function nodeOf(name: string, zone: string, { machineType = "mockube.larg
         "beta.kubernetes.io/arch": "amd64",
         "beta.kubernetes.io/instance-type": machineType,
         "beta.kubernetes.io/os": "linux",
-        "failure-domain.beta.kubernetes.io/region": region,
-        "failure-domain.beta.kubernetes.io/zone": zone,
+        [BETA_REGION]: region,
+        [BETA_ZONE]: zone,
         "kubernetes.io/arch": "amd64",
-        "kubernetes.io/hostname": name,
+        [HOSTNAME]: name,
         "kubernetes.io/os": "linux",
         "node.kubernetes.io/instance-type": machineType,
-        "topology.kubernetes.io/region": region,
+        [REGION]: region,
         [ZONE]: zone,
         ...labels,
       },

@@ -4,6 +4,7 @@ import { isExtendedResource } from "../../kinds/core/pod/resources.js";
 import type { KubeObject } from "../../kinds/object.js";
 import type { NodeAddress, NodeCondition, NodeStatus } from "../../kinds/schema/api/core.v1.js";
 import { findRelease, lacks, NEWEST, type Release } from "../../kinds/releases/index.js";
+import { HOSTNAME } from "../../kinds/core/node/labels.js";
 
 /** The node as its kubelet's Events refer to it. The kubelet uses the name as uid: nodeRef in pkg/kubelet/kubelet.go. */
 export const nodeRef = (name: string): KubeObject => ({ apiVersion: "v1", kind: "Node", metadata: { name, uid: name } });
@@ -93,7 +94,7 @@ export function nodeStatus(node: Pick<Node, "metadata" | "status">, facts: Machi
     };
   });
   const capacity = filled(old.capacity) ? old.capacity : allocatableOf(node);
-  const hostname = node.metadata.labels?.["kubernetes.io/hostname"] ?? node.metadata.name;
+  const hostname = node.metadata.labels?.[HOSTNAME] ?? node.metadata.name;
   return {
     ...old,
     capacity,

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../kinds/schema/api/core.v1.js";
 import { amount, quantityOf } from "../amount.js";
 import type { Node, PersistentVolumeClaim, StorageClass } from "../api.js";
-import { ZONE } from "../../../kinds/core/node/labels.js";
+import { HOSTNAME, REGION, ZONE } from "../../../kinds/core/node/labels.js";
 import { type AccessRule, azureDiskAccess, digitalOceanAccess, ebsAccess, gceDiskAccess, hetznerAccess, rbdAccess, refusedAccess } from "./accessmodes.js";
 import type { VolumeDriver, Expanded, ExpandRequest, Parameters, Provisioned, ProvisionRequest } from "./driver.js";
 import { DriverError } from "./errors.js";
@@ -39,8 +39,6 @@ const label = (node: Node | undefined, ...keys: string[]): { key: string; value:
   }
   return undefined;
 };
-const REGION = "topology.kubernetes.io/region";
-const HOSTNAME = "kubernetes.io/hostname";
 const requires = (key: string, value: string): NodeSelectorRequirement => ({ key, operator: "In", values: [value] });
 const zoneOf = (node: Node | undefined): string => label(node, ZONE)?.value ?? "";
 

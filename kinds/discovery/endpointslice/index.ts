@@ -6,6 +6,7 @@ import type { Endpoint, EndpointPort } from "../../schema/api/discovery.v1.js";
 import { builtInKind } from "../../builtin.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { warningsForIP } from "../../../apimachinery/ip.js";
+import { HOSTNAME } from "../../core/node/labels.js";
 import { validateEndpointSlice, validateEndpointSliceUpdate } from "./validate.js";
 
 const COLUMNS = [
@@ -23,7 +24,6 @@ const COLUMNS = [
   AGE_COLUMN,
 ];
 
-const HOSTNAME = "kubernetes.io/hostname";
 const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 
 const endpointsOf = (object: KubeObject): Endpoint[] => object.endpoints ?? [];

@@ -1,8 +1,9 @@
 import type { Deciding } from "../types.js";
+import { REGION, ZONE } from "../../../kinds/core/node/labels.js";
 import { NODES, peek } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
-const COPIED = ["topology.kubernetes.io/zone", "topology.kubernetes.io/region"];
+const COPIED = [ZONE, REGION];
 
 /** The labels of a node that its pods carry. */
 function topologyLabels(services: Deciding, node: string): Record<string, string> {
