@@ -92,8 +92,13 @@ export interface Informer<T extends KubeObject = KubeObject> {
   handle(handler: InformerHandler<T>, mentioning?: readonly string[]): () => void;
 }
 
+/** For `Informer.handle`, where the objects that exist need no look: their owners or their nodes get one anyway. */
+export const CHANGES_ONLY: readonly string[] = [];
+
 export interface Informers {
   /** The shared informer of a resource, which is filled at the first call. */
   informer<T extends KubeObject = KubeObject>(ref: ResourceRef): Informer<T>;
+  /** Whether a new handler is just being told of an object that has not changed since the cluster started. Absent where the informers cannot tell. */
+  isRepeating?(): boolean;
   stop(): void;
 }

@@ -14,6 +14,7 @@ import { IndexedInformer } from "./indexed.js";
  */
 export function createInformers(services: Services): Informers {
   const made = new Map<string, StoreInformer>();
+  const repeating: Repeating = { upTo: services.store.revision, isOn: false };
   const unfollow = services.kinds.follow(({ added, removed }) => {
     for (const kind of removed) {
       const id = idOf(kind);
@@ -33,11 +34,12 @@ export function createInformers(services: Services): Informers {
         // a controller can follow a kind that the cluster's version of Kubernetes does not serve yet: no object ever comes
         const kind = services.kinds.find(ref.group, ref.version, ref.resource) ?? KINDS.find((one) => idOf(one) === id && !serves(services.kinds.release, one));
         if (!kind) throw new Error(`no informer for ${id}: not served`);
-        informer = new StoreInformer(services, kind);
+        informer = new StoreInformer(services, kind, repeating);
         made.set(id, informer);
       }
       return informer as unknown as Informer<T>;
     },
+    isRepeating: () => repeating.isOn,
     stop() {
       unfollow();
       for (const informer of made.values()) informer.stop();
@@ -65,12 +67,20 @@ function mentions(entry: KeyValue, texts: readonly string[] | undefined): boolea
 
 const idOf = (ref: ResourceRef): string => `${ref.group}/${ref.version}/${ref.resource}`;
 
+/** See `Informers.isRepeating`. */
+interface Repeating {
+  /** The revision at the start. */
+  readonly upTo: number;
+  isOn: boolean;
+}
+
 class StoreInformer extends IndexedInformer {
   private readonly watcher: Watcher;
 
   constructor(
     private readonly services: Services,
     private kind: Kind,
+    private readonly repeating: Repeating,
   ) {
     super();
     this.watcher = services.store.watch({ prefix: storagePrefix(kind), after: services.store.revision, onEvents: (events) => this.take(events) });
@@ -96,9 +106,20 @@ class StoreInformer extends IndexedInformer {
 
   handle(handler: InformerHandler<KubeObject>, mentioning?: readonly string[]): () => void {
     this.handlers.add(handler);
-    if (handler.add && mentioning?.length !== 0)
-      for (const entry of this.services.store.list(storagePrefix(this.kind)).entries) if (mentions(entry, mentioning)) handler.add(shown(entry, this.kind));
+    if (handler.add && mentioning?.length !== 0) this.tellExisting(handler, mentioning);
     return () => this.handlers.delete(handler);
+  }
+
+  private tellExisting(handler: InformerHandler<KubeObject>, mentioning: readonly string[] | undefined): void {
+    const { repeating } = this;
+    try {
+      for (const entry of this.services.store.list(storagePrefix(this.kind)).entries) {
+        repeating.isOn = entry.revision <= repeating.upTo;
+        if (mentions(entry, mentioning)) handler.add?.(shown(entry, this.kind));
+      }
+    } finally {
+      repeating.isOn = false;
+    }
   }
 
   /** Uses a changed definition of the kind from now on. */

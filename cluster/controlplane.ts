@@ -183,6 +183,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
     late: lateLeases(heartbeats),
     clock,
     eventClock: isSkipping(clock) ? systemClock : clock,
+    started: own.isLate ? wake() : undefined,
     random,
     uid: () => uuidFrom(random),
     authenticator: authenticatorOf(common, own, tokens, dated.now),
@@ -267,6 +268,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
     context: createContext({
       ...{ client, informers, clock, log, random, activity, heartbeats, journal, goesOn: own.wake !== undefined, begun: own.begun },
       isBehind: () => store.isBehind === true,
+      isOldWork: own.isLate ? informers.isRepeating : undefined,
       longestRetryMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
     }),
     time,

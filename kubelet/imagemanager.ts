@@ -3,7 +3,7 @@ import type { Pod } from "../controllers/runtime/api.js";
 import type { Behaviour } from "./behaviour.js";
 import { type Lookup, missingPullSecrets } from "./config.js";
 import { type NeededImage, type PodEvent, pulled, pullFailed, unusable } from "./events.js";
-import { canonicalImage, heldImage } from "./identity.js";
+import { heldImage } from "./identity.js";
 import { PerNode } from "./pernode.js";
 import type { ContainerRuntime } from "./runtimemanager/runtime.js";
 
@@ -77,7 +77,7 @@ export function createImageManager({ areAllPresent, isLoaded, lookup }: ImageMan
         fault: { reason: "ErrImagePull", pull: { failures, retryAt: now + backOffMs(failures), message, needed } },
       };
     },
-    adopt: (node, image) => void held.of(node).add(canonicalImage(image)),
+    adopt: (node, image) => void held.of(node).add(heldImage(image).full),
     missingSecrets: (pod) => missingPullSecrets(pod, lookup(pod.metadata.namespace ?? "")),
     forgetNode: (node) => held.forget(node),
   };

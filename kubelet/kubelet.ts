@@ -1,5 +1,5 @@
 /** Creates the parts of the kubelet for the pods of all nodes, and passes them the changes in the API. Source: pkg/kubelet/kubelet.go. */
-import type { InformerHandler } from "../client/client.js";
+import { CHANGES_ONLY, type InformerHandler } from "../client/client.js";
 import { CLAIMS, keyOf, NODES, type Node, type PersistentVolumeClaim, PODS, type Pod } from "../controllers/runtime/api.js";
 import { indexByNode, isPodTerminal } from "../controllers/runtime/podutil.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../controllers/runtime/resourceclaims.js";
@@ -39,9 +39,6 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "inside"> {
 interface NodePods extends RunningController {
   readonly runner: Runner | undefined;
 }
-
-/** Objects that exist at the start need no `add` event: no pod waits for them. */
-const NONE: readonly string[] = [];
 
 /** The informers that the parts share. */
 function cachesOf({ informers }: ControllerContext) {
@@ -168,25 +165,28 @@ function followPods({ pods }: KubeletCaches, { runtimes, volumes, allocations, r
 }
 
 function followNodes({ nodes, podsOn }: KubeletCaches, { clients, images, runtimes, volumes, allocations, workers, retryResizes }: KubeletParts): () => void {
-  return nodes.handle({
-    add({ metadata: { name = "" } }) {
-      for (const pod of podsOn(name)) workers.update(keyOf(pod));
+  return nodes.handle(
+    {
+      add({ metadata: { name = "" } }) {
+        for (const pod of podsOn(name)) workers.update(keyOf(pod));
+      },
+      update(node, old) {
+        const { name = "" } = node.metadata;
+        retryResizes(name);
+        if (!isBack(node, old)) return;
+        // While the kubelet did not report, other clients may have changed the status of its pods.
+        for (const pod of podsOn(name)) {
+          if (!isPodTerminal(pod)) runtimes.of(pod).dirty = true;
+          workers.update(keyOf(pod));
+        }
+      },
+      delete({ metadata: { name = "" } }) {
+        for (const part of [images, volumes, allocations]) part.forgetNode(name);
+        clients.forget(name);
+      },
     },
-    update(node, old) {
-      const { name = "" } = node.metadata;
-      retryResizes(name);
-      if (!isBack(node, old)) return;
-      // While the kubelet did not report, other clients may have changed the status of its pods.
-      for (const pod of podsOn(name)) {
-        if (!isPodTerminal(pod)) runtimes.of(pod).dirty = true;
-        workers.update(keyOf(pod));
-      }
-    },
-    delete({ metadata: { name = "" } }) {
-      for (const part of [images, volumes, allocations]) part.forgetNode(name);
-      clients.forget(name);
-    },
-  });
+    CHANGES_ONLY,
+  );
 }
 
 /** Runs the pods of all nodes. */
@@ -220,8 +220,8 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
     followNodes(caches, parts),
     caches.claims.handle({ add: wakeBound, update: wakeBound }),
     ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS).handle({ update: wakeReserved }),
-    caches.configMaps.handle(followConfig("ConfigMap"), NONE),
-    caches.secrets.handle(followConfig("Secret"), NONE),
+    caches.configMaps.handle(followConfig("ConfigMap"), CHANGES_ONLY),
+    caches.secrets.handle(followConfig("Secret"), CHANGES_ONLY),
   ];
   return {
     runner: runtimes.runner,

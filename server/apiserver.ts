@@ -44,6 +44,8 @@ interface ApiServerOptions {
   readonly clock: ExpiryClock;
   /** The clock by which Events expire; default: the cluster's. */
   readonly eventClock?: ExpiryClock;
+  /** Resolves when the controllers of a large cluster have started. Its old Events do not expire before. */
+  readonly started?: Promise<void> | undefined;
   /** A seeded random number in [0,1). */
   random(): number;
   uid(): string;
@@ -150,7 +152,11 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     http: (http) => createApp(appOptions(http)),
     guest: (http) => createGuest(appOptions(http)),
     async start(made) {
-      expiry = startEventExpiry(services, { clock: options.eventClock ?? clock, onError: (error) => onError(error, "an event did not expire") });
+      expiry = startEventExpiry(services, {
+        clock: options.eventClock ?? clock,
+        sortsAfter: options.started,
+        onError: (error) => onError(error, "an event did not expire"),
+      });
       if (!made)
         await Promise.all([
           ensurePolicy(services, controllers, options.roles),

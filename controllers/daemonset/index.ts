@@ -1,3 +1,4 @@
+import { CHANGES_ONLY } from "../../client/client.js";
 import { semanticEqual } from "../../kinds/validation/equality.js";
 import { CONTROLLER_REVISIONS, type ControllerRevision, DAEMON_SETS, type DaemonSet, keyOf, NODES, type Node, PODS, type Pod } from "../runtime/api.js";
 import { wakesOwners } from "../runtime/dependents.js";
@@ -48,7 +49,7 @@ function start(ctx: ControllerContext): RunningController {
   const dependents = wakesOwners({ owners: sets, kind: "DaemonSet", selectorOf: (set) => set.spec.selector, wake: queue.add });
   const remove = [
     sets.handle({ add: look, update: look, delete: (set) => deps.notes.state(keyOf(set)) }),
-    pods.handle(dependents),
+    pods.handle(dependents, CHANGES_ONLY),
     // a new revision with an owner concerns no DaemonSet. Source: addHistory
     revisions.handle({ ...dependents, add: (revision) => !controllerOf(revision) && dependents.add(revision) }),
     nodes.handle({

@@ -1,5 +1,5 @@
 import { sameJson } from "../../kinds/gofmt.js";
-import type { Informer } from "../../client/client.js";
+import { CHANGES_ONLY, type Informer } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { keyOf, NODES, PODS, type Pod, splitKey } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
@@ -87,17 +87,20 @@ export const taintEvictionController: Controller = {
           if (changed(noExecute(node), noExecute(old))) considerAll(node);
         },
       }),
-      pods.handle({
-        add: consider,
-        update: (pod, old) => {
-          const { uid, generation } = old.metadata;
-          const moved = pod.metadata.uid !== uid || pod.spec.nodeName !== old.spec.nodeName;
-          if (moved || (pod.metadata.generation !== generation && changed(pod.spec.tolerations, old.spec.tolerations))) consider(pod);
+      pods.handle(
+        {
+          add: consider,
+          update: (pod, old) => {
+            const { uid, generation } = old.metadata;
+            const moved = pod.metadata.uid !== uid || pod.spec.nodeName !== old.spec.nodeName;
+            if (moved || (pod.metadata.generation !== generation && changed(pod.spec.tolerations, old.spec.tolerations))) consider(pod);
+          },
+          delete: (pod) => {
+            if (work.has(keyOf(pod))) queue.add(keyOf(pod));
+          },
         },
-        delete: (pod) => {
-          if (work.has(keyOf(pod))) queue.add(keyOf(pod));
-        },
-      }),
+        CHANGES_ONLY,
+      ),
     ];
     return stoppable(...stops, queue.stop);
   },

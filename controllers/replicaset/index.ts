@@ -1,3 +1,4 @@
+import { CHANGES_ONLY } from "../../client/client.js";
 import { keyOf, PODS, type Pod, type ReplicaSet } from "../runtime/api.js";
 import { wakesOwners } from "../runtime/dependents.js";
 import { createQueue, sizeBy, stoppable } from "../runtime/queue.js";
@@ -25,7 +26,7 @@ function start(ctx: ControllerContext, flavour: Flavour): RunningController {
   const look = (set: ReplicaSet): void => queue.add(keyOf(set));
   return stoppable(
     sets.handle({ add: look, update: look }),
-    pods.handle(wakesOwners({ owners: sets, kind: gvk.kind, selectorOf, wake: queue.add })),
+    pods.handle(wakesOwners({ owners: sets, kind: gvk.kind, selectorOf, wake: queue.add }), CHANGES_ONLY),
     queue.stop,
   );
 }

@@ -19,11 +19,12 @@ export function createContext(deps: {
   readonly journal?: DecisionJournal;
   readonly goesOn?: boolean;
   readonly isBehind?: () => boolean;
+  readonly isOldWork?: (() => boolean) | undefined;
   readonly begun?: Promise<void> | undefined;
   readonly eventNames?: EventNames;
   readonly longestRetryMs?: number;
 }): ControllerContext {
-  const { client, informers, clock, log, random, goesOn, isBehind, begun, longestRetryMs } = deps;
+  const { client, informers, clock, log, random, goesOn, isBehind, isOldWork, begun, longestRetryMs } = deps;
   const activity = deps.activity ?? createActivity();
   const eventNames = deps.eventNames ?? createEventNames();
   const recorder = createRecorders({ client, clock, log, activity, eventNames, begun });
@@ -41,6 +42,7 @@ export function createContext(deps: {
     queues: new QueueCounts(),
     goesOn,
     isBehind,
+    isOldWork,
     longestRetryMs,
   };
 }

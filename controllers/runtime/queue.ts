@@ -8,6 +8,9 @@ import type { ControllerContext, WorkQueue, QueueOptions, Repeats, RunningContro
 const LARGE = 500;
 const WAIT_MS_A_POD = 0.03;
 
+/** Old work keeps the turns of the event loop short, because a new pod needs dozens of them. */
+const OLD_AT_ONCE = 32;
+
 /** Whether more work may begin in this turn, after `begun` pieces. A few always may, so that no controller waits for the others. */
 export const mayBegin = (ctx: Pick<ControllerContext, "isBehind">, begun: number): boolean => begun < 2 || !ctx.isBehind?.();
 
@@ -22,10 +25,10 @@ export const sizeBy =
 
 /**
  * The work queue of one controller, first come, first served. A key waits at most once and runs at most once at a time. Work starts after the current turn, so
- * that all changes of one turn cause one reconcile.
+ * that all changes of one turn cause one reconcile. Old work comes last, as the first list does in controller-runtime's priority queue (handler.LowPriority).
  */
 export function createQueue(
-  ctx: Pick<ControllerContext, "clock" | "log" | "activity"> & Partial<Pick<ControllerContext, "queues" | "longestRetryMs" | "isBehind">>,
+  ctx: Pick<ControllerContext, "clock" | "log" | "activity"> & Partial<Pick<ControllerContext, "queues" | "longestRetryMs" | "isBehind" | "isOldWork">>,
   options: QueueOptions,
 ): WorkQueue {
   const workers = options.workers ?? 1;
@@ -39,6 +42,8 @@ export function createQueue(
   const dirty = new Map<string, number>();
   const running = new Set<string>();
   const waiting: string[] = [];
+  /** Keys that wait until no others do. */
+  const old = new Set<string>();
   /** The waiting keys of a patient queue that do not wait for a quiet moment. */
   const urgent = new Set<string>();
   const delayed = new Map<string, { due: number; timer: Timer; repeats?: Repeats }>();
@@ -47,7 +52,7 @@ export function createQueue(
   let stopped = false;
 
   const schedule = (): void => {
-    if (stopped || waiting.length === 0 || running.size >= workers) return;
+    if (stopped || waiting.length + old.size === 0 || running.size >= workers) return;
     const when = patienceMs !== undefined && urgent.size === 0 ? "quiet" : "soon";
     if (scheduled[when]) return;
     scheduled[when] = true;
@@ -64,8 +69,15 @@ export function createQueue(
   const pump = (): void => {
     if (stopped) return;
     let taken = 0;
-    while (taken < waiting.length && running.size < workers && mayBegin(ctx, taken)) void work(waiting[taken++]);
+    const mayTake = (): boolean => running.size < workers && mayBegin(ctx, taken);
+    while (taken < waiting.length && mayTake()) void work(waiting[taken++]);
     waiting.splice(0, taken);
+    for (const key of old) {
+      if (!mayTake() || taken >= OLD_AT_ONCE) break;
+      taken++;
+      old.delete(key);
+      void work(key);
+    }
     schedule();
   };
 
@@ -116,13 +128,21 @@ export function createQueue(
   };
 
   const add = (key: string): void => {
-    if (stopped || dirty.has(key)) return;
+    if (stopped) return;
+    const isOld = ctx.isOldWork?.() === true;
+    if (dirty.has(key)) {
+      if (!isOld && old.delete(key)) enqueue(key);
+      schedule();
+      return;
+    }
     dirty.set(key, performance.now());
     count.adds++;
     count.depth++;
     if (patienceMs === undefined) ctx.activity.begin();
     // A running key waits again when it is done.
-    if (!running.has(key)) enqueue(key);
+    if (running.has(key)) return;
+    if (isOld) old.add(key);
+    else enqueue(key);
     schedule();
   };
 
@@ -160,6 +180,7 @@ export function createQueue(
       count.depth -= dirty.size;
       dirty.clear();
       waiting.length = 0;
+      old.clear();
     },
   };
 }

@@ -57,6 +57,8 @@ export interface ControllerContext {
   readonly goesOn?: boolean;
   /** Whether the API server has more writes to do than it can do at once. Work that waits in a queue takes far less memory than writes that wait there. */
   readonly isBehind?: () => boolean;
+  /** Whether the work that is queued right now is only the first look at an object after a restart. It waits for all other work. */
+  readonly isOldWork?: (() => boolean) | undefined;
   /** Counts work in progress, so that `settle` knows when the control plane is at rest. */
   readonly activity: Activity;
   /** The counts of all queues, for /metrics. */

@@ -1,3 +1,4 @@
+import { CHANGES_ONLY } from "../../client/client.js";
 import { CLAIMS, keyOf, type PersistentVolumeClaim, PODS, type Pod, STATEFUL_SETS, type StatefulSet } from "../runtime/api.js";
 import { wakesOwners } from "../runtime/dependents.js";
 import { createQueue, sizeBy, stoppable } from "../runtime/queue.js";
@@ -28,7 +29,7 @@ export const statefulSetController: Controller = {
         return aboutPod(set, name, ordinal, pods.get(namespace, name), ctx.journal.about({ kind: "StatefulSet", namespace, name: parent }));
       }),
       sets.handle({ add: look, update: look }),
-      pods.handle(wakesOwners({ owners: sets, kind: "StatefulSet", selectorOf: (set) => set.spec.selector, wake: queue.add })),
+      pods.handle(wakesOwners({ owners: sets, kind: "StatefulSet", selectorOf: (set) => set.spec.selector, wake: queue.add }), CHANGES_ONLY),
       // The next pod of an ordinal may wait for the deletion of a claim. As upstream, other changes of claims do not wake the set.
       claims.handle({
         delete: (claim) => {

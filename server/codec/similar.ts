@@ -1,6 +1,6 @@
 /**
  * Reads JSON texts that are much alike, such as the pods of one Deployment. A part that has the same bytes as in the text before is not read again: both values
- * share it. For pods, this takes two thirds of the time of JSON.parse, and less than a third of the memory. The values must not be modified.
+ * share it. For pods, this takes half of the time of JSON.parse, and less than a third of the memory. The values must not be modified.
  */
 import { define } from "../../apimachinery/exact.js";
 
@@ -15,11 +15,16 @@ interface Part {
 const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [...'"\\,:[]{}'].map((sign) => sign.charCodeAt(0));
 const NO_PARTS: readonly Part[] = [];
 
+const wordsOf = ({ buffer, byteOffset, length }: Buffer): DataView => new DataView(buffer, byteOffset, length);
+
 export class SimilarTexts {
   #before: Buffer = Buffer.alloc(0);
   #whole: Part | undefined;
   #bytes: Buffer = this.#before;
   #at = 0;
+  /** The same two texts, to compare several bytes at a time. */
+  #wordsBefore = wordsOf(this.#before);
+  #words = this.#wordsBefore;
   /** Up to the place `#sameUntil`, the bytes are those of the text before, where they stand `#shift` places later. */
   #shift = 0;
   #sameUntil = -1;
@@ -27,12 +32,14 @@ export class SimilarTexts {
   /** The same result as that of JSON.parse, and the same errors. */
   parse(bytes: Buffer): unknown {
     this.#bytes = bytes;
+    this.#words = wordsOf(bytes);
     this.#at = 0;
     this.#sameUntil = -1;
     try {
       const whole = this.#value(this.#whole, 0);
       this.#expect(undefined);
       this.#before = bytes;
+      this.#wordsBefore = this.#words;
       this.#whole = whole;
       return whole.value;
     } catch {
@@ -41,12 +48,8 @@ export class SimilarTexts {
     }
   }
 
-  /** Reads the next value. `like`: the part at the same place in the text before, where it begins at `from`. */
+  /** Reads the next value, which is new. `like`: the part at the same place in the text before, where it begins at `from`. */
   #value(like: Part | undefined, from: number): Part {
-    if (like !== undefined && this.#repeats(from, like.length)) {
-      this.#at += like.length;
-      return like;
-    }
     const first = this.#bytes[this.#at];
     if (first !== OPEN_OBJECT && first !== OPEN_LIST) return this.#scalar();
     const start = this.#at;
@@ -59,31 +62,38 @@ export class SimilarTexts {
   /** Whether the next bytes are those at `from` in the text before. The byte after them counts, too, because a number can go on. */
   #repeats(from: number, length: number): boolean {
     const shift = from - this.#at;
-    if (shift !== this.#shift || this.#sameUntil < this.#at) {
-      const bytes = this.#bytes;
-      const before = this.#before;
-      const end = Math.min(bytes.length, before.length - shift);
-      let i = this.#at;
-      while (i < end && bytes[i] === before[i + shift]) i++;
-      this.#shift = shift;
-      this.#sameUntil = i;
-    }
+    if (shift !== this.#shift || this.#sameUntil < this.#at) this.#compare(shift);
     return this.#at + length < this.#sameUntil;
+  }
+
+  #compare(shift: number): void {
+    const words = this.#words;
+    const before = this.#wordsBefore;
+    const end = Math.min(this.#bytes.length, this.#before.length - shift);
+    let i = this.#at;
+    // Equal numbers have equal bytes, except for the two zeros. But the text before is JSON, which has no zero bytes.
+    while (i + 8 <= end && words.getFloat64(i, true) === before.getFloat64(i + shift, true)) i += 8;
+    while (i < end && words.getUint8(i) === before.getUint8(i + shift)) i++;
+    this.#shift = shift;
+    this.#sameUntil = i;
   }
 
   #parts(isObject: boolean, known: readonly Part[], start: number): Part[] {
     const close = isObject ? CLOSE_OBJECT : CLOSE_LIST;
-    const parts: Part[] = [];
+    const parts = known.slice();
+    let count = 0;
     this.#at++;
-    for (let from = start; this.#bytes[this.#at] !== close || (isObject && parts.length % 2 === 1); ) {
-      const isKey = isObject && parts.length % 2 === 0;
-      if (parts.length > 0) this.#expect(isObject && !isKey ? COLON : COMMA);
-      if (isKey && this.#bytes[this.#at] !== QUOTE) throw new SyntaxError("no key");
-      const like = parts.length < known.length ? known[parts.length] : undefined;
-      parts.push(this.#value(like, from));
+    for (let from = start; this.#bytes[this.#at] !== close || (isObject && count % 2 === 1); count++) {
+      const isKey = isObject && count % 2 === 0;
+      if (count > 0) this.#expect(isObject && !isKey ? COLON : COMMA);
+      const like = count < known.length ? known[count] : undefined;
+      if (like !== undefined && this.#repeats(from, like.length)) this.#at += like.length;
+      else if (isKey && this.#bytes[this.#at] !== QUOTE) throw new SyntaxError("no key");
+      else parts[count] = this.#value(like, from);
       if (like !== undefined) from += like.length + 1;
     }
     this.#at++;
+    if (count < parts.length) parts.length = count;
     return parts;
   }
 

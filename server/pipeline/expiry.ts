@@ -18,6 +18,8 @@ interface ExpiryOptions {
   readonly ttlMs?: number;
   /** With more Events than this, a start does not wait until they are in their order. Default: 20,000. */
   readonly sortedAtOnce?: number;
+  /** So many Events are not sorted before this resolves, because other work is more urgent. */
+  readonly sortsAfter?: Promise<void> | undefined;
   /** Gets the errors of failed deletions. */
   onError?(error: unknown): void;
 }
@@ -36,7 +38,7 @@ const STEP = 1024;
  * counts. All live equally long, so they expire in the order of their writes, and one timer for the next one is enough.
  * Source: pkg/registry/core/event/storage (TTLFunc), etcd3 lease manager.
  */
-export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, sortedAtOnce = 20_000, onError }: ExpiryOptions): { stop(): void } {
+export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, sortedAtOnce = 20_000, sortsAfter, onError }: ExpiryOptions): { stop(): void } {
   const kind = services.kinds.find("", "v1", "events");
   if (!kind) return { stop() {} };
   const prefix = storagePrefix(kind);
@@ -87,7 +89,8 @@ export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, sort
     arm();
   };
   if (services.store.count(prefix) > sortedAtOnce)
-    forEachInShares(steps, () => {})
+    Promise.resolve(sortsAfter)
+      .then(() => forEachInShares(steps, () => {}))
       .then(begin)
       .catch(failed);
   else {

@@ -28,6 +28,17 @@ describe("informers in the same process", () => {
     await maps.create("default", { metadata: { name: "c" }, data: { k: "green" } });
     expect(seen).toEqual(["b", "c"]);
   });
+  it("say whether a new handler is told of an object from before the start", async () => {
+    const { services } = await world();
+    const maps = createClient(services).resource(MAPS);
+    await maps.create("default", { metadata: { name: "before" } });
+    const informers = createInformers(services);
+    await maps.create("default", { metadata: { name: "after" } });
+    const seen: unknown[] = [];
+    informers.informer(MAPS).handle({ add: ({ metadata }) => seen.push(`${metadata.name} ${informers.isRepeating?.()}`) });
+    await maps.create("default", { metadata: { name: "later" } });
+    expect(seen).toEqual(["after false", "before true", "later false"]);
+  });
   it("are there for what is served, and for nothing else", async () => {
     const { services } = await world();
     expect(() => createInformers(services).informer({ group: "", version: "v1", resource: "nothing" })).toThrow("not served");

@@ -68,6 +68,19 @@ describe("pipeline: Events expire", () => {
     expiry.stop();
   });
 
+  it("lets very many from before the start wait for more urgent work", async () => {
+    const made = await world();
+    await made.create("events/old", event);
+    let release = (): void => {};
+    const sortsAfter = new Promise<void>((resolve) => (release = resolve));
+    const expiry = startEventExpiry(made.services, { clock: made.clock, sortedAtOnce: 0, sortsAfter });
+    await settled(made);
+    expect(made.clock.next()).toBeUndefined();
+    release();
+    await vi.waitFor(() => expect(made.clock.next()).toBeDefined(), { interval: 5 });
+    expiry.stop();
+  });
+
   it("does nothing after it was stopped", async () => {
     const made = await world();
     const expiry = startEventExpiry(made.services, { clock: made.clock });

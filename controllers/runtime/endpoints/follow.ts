@@ -1,4 +1,4 @@
-import type { Informer } from "../../../client/client.js";
+import { CHANGES_ONLY, type Informer } from "../../../client/client.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import { keyOf } from "../api.js";
 import { indexServices, labelsMoved, podMatters } from "./pods.js";
@@ -17,7 +17,6 @@ export function followServices(services: Informer, pods: Informer, add: (key: st
   };
   return [
     services.handle({ add: serviceMoved, update: serviceMoved, delete: serviceMoved }),
-    // all services are added anyway, so the pods that exist need no look
-    pods.handle({ add: podMoved, update, delete: podMoved }, []),
+    pods.handle({ add: podMoved, update, delete: podMoved }, CHANGES_ONLY),
   ];
 }

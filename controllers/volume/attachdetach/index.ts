@@ -2,6 +2,7 @@
  * Attaches volumes of CSI drivers to the nodes of the pods that use them, and detaches them afterwards. Pods without claims cost nothing: indexes lead from
  * claims to pods, and from nodes to attachments.
  */
+import { CHANGES_ONLY } from "../../../client/client.js";
 import { keyOf } from "../../runtime/api.js";
 import { isNodeReady } from "../../runtime/nodes.js";
 import { indexByNode } from "../../runtime/podutil.js";
@@ -102,18 +103,21 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
         },
         delete: lookAtPod,
       }),
-      nodes.handle({
-        add(node) {
-          lookAtNode(node.metadata.name ?? "");
-          if (isControllerAttached(node)) for (const pod of podsOn(node.metadata.name ?? "")) lookAtPod(pod);
+      nodes.handle(
+        {
+          add(node) {
+            lookAtNode(node.metadata.name ?? "");
+            if (isControllerAttached(node)) for (const pod of podsOn(node.metadata.name ?? "")) lookAtPod(pod);
+          },
+          update(node, old) {
+            const name = node.metadata.name ?? "";
+            if (isControllerAttached(node) !== isControllerAttached(old)) for (const pod of podsOn(name)) lookAtPod(pod);
+            if (inUse(node) !== inUse(old) || isNodeReady(node) !== isNodeReady(old) || taints(node) !== taints(old)) lookAtNode(name);
+          },
+          delete: (node) => lookAtNode(node.metadata.name ?? ""),
         },
-        update(node, old) {
-          const name = node.metadata.name ?? "";
-          if (isControllerAttached(node) !== isControllerAttached(old)) for (const pod of podsOn(name)) lookAtPod(pod);
-          if (inUse(node) !== inUse(old) || isNodeReady(node) !== isNodeReady(old) || taints(node) !== taints(old)) lookAtNode(name);
-        },
-        delete: (node) => lookAtNode(node.metadata.name ?? ""),
-      }),
+        CHANGES_ONLY,
+      ),
       claims.handle({ add: lookAtClaim, update: lookAtClaim }),
       volumes.handle({ add: lookAtVolume, update: lookAtVolume }),
       drivers.handle({

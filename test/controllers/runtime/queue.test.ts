@@ -36,6 +36,24 @@ describe("controller runtime: queue", () => {
     expect(log).toEqual(["+a", "+b", "-b", "-a", "+a", "-a"]);
   });
 
+  it("does old work last, unless its key is added again as new work", async () => {
+    let isOld = true;
+    const ctx = { ...setup(), isOldWork: () => isOld };
+    const log: string[] = [];
+    const queue = createQueue(ctx, { name: "q", reconcile: async (key) => void log.push(key) });
+    for (const key of ["a", "b", "c", "c"]) queue.add(key);
+    isOld = false;
+    for (const key of ["new", "b"]) queue.add(key);
+    isOld = true;
+    queue.add("new");
+    await ctx.activity.idle();
+    expect(log).toEqual(["new", "b", "a", "c"]);
+    queue.add("a");
+    queue.stop();
+    await ctx.activity.idle();
+    expect(log).toHaveLength(4);
+  });
+
   it("lets others work first when it is patient, and folds what comes meanwhile", async () => {
     const ctx = setup();
     const log: string[] = [];
