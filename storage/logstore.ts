@@ -211,7 +211,8 @@ export class LogStore implements OpenedStore {
       }
       this.#revision = events[events.length - 1].revision;
       const unheard = this.#watchers.publish(events);
-      this.#spent = unheard.map((event) => event.entry);
+      // Open entries stay parsed for their next change, until they are closed.
+      this.#spent = unheard.map((event) => event.entry).filter((entry) => !(entry instanceof StoredEntry && entry.isOpen));
       for (const { type, entry, previous } of events) {
         if (previous) this.#spent.push(previous);
         const seldomRead = entry instanceof StoredEntry && entry.seldomRead;
