@@ -1,20 +1,27 @@
 import { devNull } from "node:os";
 import path from "node:path";
-import { defineConfig } from "vitest/config";
+import { defaultExclude, defineConfig } from "vitest/config";
 import { lanes } from "./test/support/lanes.js";
 import { memoryFolder } from "./test/support/memoryfolder.js";
 import { askedFor, testsNear } from "./test/support/near.js";
 import { Slowest } from "./test/support/slowest.js";
+import { filesOf } from "./test/support/system.js";
 
 const root = import.meta.dirname;
 const near = askedFor(root, process.argv);
 
-export default defineConfig({
+function files(mode: string): { include: string[]; exclude?: string[] } {
+  if (near) return { include: [...near] };
+  const { include, exclude } = filesOf(mode, process.argv);
+  return { include, exclude: [...defaultExclude, ...exclude] };
+}
+
+export default defineConfig(({ mode }) => ({
   test: {
     testTimeout: 30_000,
     // one of them builds the package, which takes its time where the machine has other work
     hookTimeout: 120_000,
-    include: near ? [...near] : ["test/**/*.test.ts", "examples/**/*.test.ts"],
+    ...files(mode),
     ...lanes(),
     // a new worker for each file would load all sources again
     isolate: false,
@@ -40,4 +47,4 @@ export default defineConfig({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     execArgv: ["--import", new URL("test/support/native/quiet.mjs", import.meta.url).href],
   },
-});
+}));

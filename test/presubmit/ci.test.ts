@@ -11,6 +11,7 @@ describe("CI", () => {
       "format:check",
       "run build",
       "readme test",
+      "npm run test:system",
       "readme start",
       "kubectl",
       "native.mjs",
