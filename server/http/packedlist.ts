@@ -25,19 +25,26 @@ const itemsOf = ({ separator, item }: ListParts, entries: readonly KeyValue[]): 
 /** The whole list, uncompressed. */
 export const joinList = (list: ListParts): Buffer => Buffer.concat([list.head, ...itemsOf(list, list.entries), list.tail]);
 
-const PIECE_ITEMS = 32;
+/** Each piece waits for a turn of the event loop, and these are long in a busy cluster. */
+const PIECE_BYTES = 512 * 1024;
 
 /** The same as a stream, for long lists: while a slow client reads, no copy of the list is kept. */
 export const streamList = (list: ListParts): Readable => Readable.from(piecesOf(list));
 
-function* piecesOf(list: ListParts): Iterable<Buffer> {
-  const { head, separator, tail, entries } = list;
-  yield head;
-  for (let i = 0; i < entries.length; i += PIECE_ITEMS) {
-    const items = itemsOf(list, entries.slice(i, i + PIECE_ITEMS));
-    yield Buffer.concat(i === 0 ? items : [separator, ...items]);
+function* piecesOf({ head, separator, tail, entries, item }: ListParts): Iterable<Buffer> {
+  const parts = [head];
+  let length = 0;
+  for (const [i, entry] of entries.entries()) {
+    if (length >= PIECE_BYTES) {
+      length = 0;
+      yield Buffer.concat(parts.splice(0));
+    }
+    const bytes = item(entry);
+    if (i > 0) parts.push(separator);
+    parts.push(bytes);
+    length += bytes.length;
   }
-  yield tail;
+  yield Buffer.concat([...parts.splice(0), tail]);
 }
 
 /** Whether the list is longer than this; it stops counting as soon as it knows. */

@@ -51,10 +51,12 @@ describe("long lists, compressed", () => {
   });
   it("are made as they are read, where the client cannot unpack them", async () => {
     const seen: KeyValue[] = [];
-    const pieces = streamList(listOf(entries, seen))[Symbol.asyncIterator]();
-    expect(`${(await pieces.next()).value}${(await pieces.next()).value}`).toContain('"web-31"');
-    expect(seen.length).toBeLessThan(entries.length / 2);
+    const large = entries.map((one) => ({ ...one, bytes: Buffer.from(String(one.bytes).padEnd(5000)) }));
+    const pieces = streamList(listOf(large, seen))[Symbol.asyncIterator]();
+    expect(String((await pieces.next()).value)).toContain('"web-100"');
+    expect(seen.length).toBeLessThan(large.length / 2);
     await pieces.return?.();
+    expect((await buffer(streamList(listOf(large)))).equals(joinList(listOf(large)))).toBe(true);
   });
   it("look again only at what lies beside a change", async () => {
     await packList(listOf(entries));
