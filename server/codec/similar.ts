@@ -43,7 +43,7 @@ export class SimilarTexts {
       this.#whole = whole;
       return whole.value;
     } catch {
-      // white space, nesting that is too deep for this reader, or no JSON
+      // white space, a key that stands twice, nesting that is too deep for this reader, or no JSON
       return JSON.parse(bytes.toString());
     }
   }
@@ -120,14 +120,15 @@ export class SimilarTexts {
   }
 }
 
-/** An object with the keys of the one before is made as its copy, which V8 does faster, and keeps smaller. */
+/**
+ * An object with the keys of the one before is made as its copy, which V8 does faster, and keeps smaller. Throws if a key stands twice, because a copy would not
+ * know which value counts.
+ */
 function objectOf(parts: readonly Part[], known: readonly Part[], before: unknown): Record<string, unknown> {
   let isCopy = parts.length > 0 && parts.length === known.length;
   for (let i = 0; isCopy && i < parts.length; i += 2) isCopy = parts[i] === known[i];
   const object: Record<string, unknown> = isCopy ? { ...(before as object) } : {};
-  // of a key that stands twice, the last value counts
-  const hasTwins = isCopy && Object.keys(object).length * 2 !== parts.length;
-  for (let i = 0; i < parts.length; i += 2)
-    if (!isCopy || hasTwins || parts[i + 1] !== known[i + 1]) define(object, parts[i].value as string, parts[i + 1].value);
+  for (let i = 0; i < parts.length; i += 2) if (!isCopy || parts[i + 1] !== known[i + 1]) define(object, parts[i].value as string, parts[i + 1].value);
+  if (!isCopy && Object.keys(object).length * 2 !== parts.length) throw new SyntaxError("a key stands twice");
   return object;
 }

@@ -2,12 +2,22 @@ import { describe, expect, it, vi } from "vitest";
 import { shareParts } from "../../server/pipeline/share.js";
 import { StoredEntry } from "../../storage/entry.js";
 import { ChangeEvent } from "../../storage/event.js";
+import { openStore } from "../../storage/index.js";
 import { OpenEntries } from "../../storage/openentries.js";
 
 const FORM = { text: (memo: unknown) => JSON.stringify(memo), share: shareParts };
 const labelsOf = (entry: StoredEntry): unknown => (entry.memo as { labels: unknown }).labels;
 
 describe("storage: open entries", () => {
+  it("stay parsed although no client watches them, unlike entries that cannot be closed", async () => {
+    const store = openStore({ file: ":memory:" });
+    const forms = { open: FORM, other: undefined, next: undefined };
+    for (const [name, form] of Object.entries(forms))
+      await store.write(`/registry/pods/${name}`, () => ({ action: "put", encode: () => ({ bytes: "{}", memo: {}, form }) }));
+    expect(["open", "other"].map((name) => store.get(`/registry/pods/${name}`)?.memo)).toEqual([{}, undefined]);
+    await store.close();
+  });
+
   it("are closed one commit after their own once many have been closed, and keep their bytes", async () => {
     const open = new OpenEntries(100, 3);
     const live: StoredEntry[] = [];
