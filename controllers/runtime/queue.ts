@@ -131,7 +131,8 @@ export function createQueue(
     if (stopped) return;
     const isOld = ctx.isOldWork?.() === true;
     if (dirty.has(key)) {
-      if (!isOld && old.delete(key)) enqueue(key);
+      if (isOld || !old.delete(key)) return;
+      enqueue(key);
       schedule();
       return;
     }
