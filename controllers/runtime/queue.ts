@@ -3,13 +3,11 @@ import { type KubeObject, splitKey } from "./api.js";
 import { exponentialBackoff } from "./backoff.js";
 import { QueueCounts } from "./queuecounts.js";
 import type { ControllerContext, WorkQueue, QueueOptions, Repeats, RunningController, Timer } from "./types.js";
+import { WaitingKeys } from "./waitingkeys.js";
 
 /** From this number of pods on, a key waits: about ten times as long as its reconcile takes. */
 const LARGE = 500;
 const WAIT_MS_A_POD = 0.03;
-
-/** Old work keeps the turns of the event loop short, because a new pod needs dozens of them. */
-const OLD_AT_ONCE = 32;
 
 /** Whether more work may begin in this turn, after `begun` pieces. A few always may, so that no controller waits for the others. */
 export const mayBegin = (ctx: Pick<ControllerContext, "isBehind">, begun: number): boolean => begun < 2 || !ctx.isBehind?.();
@@ -25,7 +23,7 @@ export const sizeBy =
 
 /**
  * The work queue of one controller, first come, first served. A key waits at most once and runs at most once at a time. Work starts after the current turn, so
- * that all changes of one turn cause one reconcile. Old work comes last, as the first list does in controller-runtime's priority queue (handler.LowPriority).
+ * that all changes of one turn cause one reconcile.
  */
 export function createQueue(
   ctx: Pick<ControllerContext, "clock" | "log" | "activity"> & Partial<Pick<ControllerContext, "queues" | "longestRetryMs" | "isBehind" | "isOldWork">>,
@@ -41,9 +39,7 @@ export function createQueue(
    */
   const dirty = new Map<string, number>();
   const running = new Set<string>();
-  const waiting: string[] = [];
-  /** Keys that wait until no others do. */
-  const old = new Set<string>();
+  const waiting = new WaitingKeys();
   /** The waiting keys of a patient queue that do not wait for a quiet moment. */
   const urgent = new Set<string>();
   const delayed = new Map<string, { due: number; timer: Timer; repeats?: Repeats }>();
@@ -52,7 +48,7 @@ export function createQueue(
   let stopped = false;
 
   const schedule = (): void => {
-    if (stopped || waiting.length + old.size === 0 || running.size >= workers) return;
+    if (stopped || waiting.isEmpty || running.size >= workers) return;
     const when = patienceMs !== undefined && urgent.size === 0 ? "quiet" : "soon";
     if (scheduled[when]) return;
     scheduled[when] = true;
@@ -68,21 +64,12 @@ export function createQueue(
 
   const pump = (): void => {
     if (stopped) return;
-    let taken = 0;
-    const mayTake = (): boolean => running.size < workers && mayBegin(ctx, taken);
-    while (taken < waiting.length && mayTake()) void work(waiting[taken++]);
-    waiting.splice(0, taken);
-    for (const key of old) {
-      if (!mayTake() || taken >= OLD_AT_ONCE) break;
-      taken++;
-      old.delete(key);
-      void work(key);
-    }
+    waiting.take((taken) => running.size < workers && mayBegin(ctx, taken), work);
     schedule();
   };
 
   const line = (key: string): void => {
-    waiting.push(key);
+    waiting.add(key);
     if (options.patient?.(key) === false) urgent.add(key);
   };
 
@@ -130,19 +117,15 @@ export function createQueue(
   const add = (key: string): void => {
     if (stopped) return;
     const isOld = ctx.isOldWork?.() === true;
-    if (dirty.has(key)) {
-      if (isOld || !old.delete(key)) return;
-      enqueue(key);
-      schedule();
-      return;
-    }
-    dirty.set(key, performance.now());
-    count.adds++;
-    count.depth++;
-    if (patienceMs === undefined) ctx.activity.begin();
+    if (!dirty.has(key)) {
+      dirty.set(key, performance.now());
+      count.adds++;
+      count.depth++;
+      if (patienceMs === undefined) ctx.activity.begin();
+    } else if (isOld || !waiting.removeOld(key)) return;
     // A running key waits again when it is done.
     if (running.has(key)) return;
-    if (isOld) old.add(key);
+    if (isOld) waiting.addOld(key);
     else enqueue(key);
     schedule();
   };
@@ -180,8 +163,7 @@ export function createQueue(
       if (patienceMs === undefined) for (const _ of dirty) ctx.activity.end();
       count.depth -= dirty.size;
       dirty.clear();
-      waiting.length = 0;
-      old.clear();
+      waiting.clear();
     },
   };
 }
