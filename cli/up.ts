@@ -81,7 +81,7 @@ export function upCommand(): Command {
     .addOption(new Option("--dns-port <port>", "port of DNS (UDP and TCP); 0 takes a free one").argParser(number(65535)).default(10053))
     .addOption(new Option("--control-port <port>", "port for the control API over gRPC; 0 takes a free one").argParser(number(65535)))
     .addOption(new Option("--etcd-port <port>", "port for etcd's API, for etcdctl; 0 takes a free one").argParser(number(65535)))
-    .addOption(new Option("--page-port <port>", "port of the page that shows the cluster").argParser(number(65535)).default(undefined, "6480, or any free one"))
+    .addOption(new Option("--page-port <port>", "port of the page that shows the cluster (default: 6480, or any free one)").argParser(number(65535)))
     .addOption(new Option("--page-host <address>", "address on which the page is served. It has no TLS").argParser(host).default("127.0.0.1"))
     .option("--no-page", "serve no page")
     .option("--from-snapshot <file>", "begin a new cluster with what `etcdctl snapshot save` has written")
@@ -90,9 +90,10 @@ export function upCommand(): Command {
     .addOption(new Option("--publish-ingress-tls <port>", "the same over HTTPS, with the certificates that they name").argParser(number(65535)))
     .option("--kubeconfig <file>", "add the cluster to this kubeconfig; everything else in it stays (default: a file in the state folder)")
     .addOption(
-      new Option("--controllers <names>", "the controllers that run, as kube-controller-manager's --controllers names them; none: an API server alone")
-        .argParser(names)
-        .default(undefined, "all"),
+      new Option(
+        "--controllers <names>",
+        "the controllers that run, as kube-controller-manager's --controllers names them; none: an API server alone (default: all)",
+      ).argParser(names),
     )
     .option("--client-ca-file <file>", "accept client certificates of these authorities (PEM), as well as the cluster's own")
     .option("--token-auth-file <file>", 'users with tokens that do not expire; each line is TOKEN,NAME,UID or TOKEN,NAME,UID,"GROUP,GROUP"')

@@ -24,7 +24,7 @@ export function classCommand(): Command {
     .option("--lab <lab>", "a name of `mockube lab list`, or the folder of a lab (default: the first for beginners)")
     .option("--again", "begin the lab anew, or another one. What learners have done is gone; their links go on working")
     .addOption(new Option("--host <address>", "address or name by which learners reach this machine").argParser(host).default("127.0.0.1"))
-    .addOption(new Option("--port <port>", "port of the pages; the clusters take those after it").argParser(number(65535)).default(undefined, "6500"))
+    .addOption(new Option("--port <port>", "port of the pages; the clusters take those after it (default: 6500)").argParser(number(65535)))
     .option("--state <dir>", "folder that keeps the class", path.join(DEFAULT_STATE, "class"))
     .addOption(languageOption())
     .addOption(new Option("--pace <name>", "how long simulated steps take").choices([...PACES]).default("brisk"))
