@@ -92,7 +92,7 @@ export interface Informer<T extends KubeObject = KubeObject> {
   handle(handler: InformerHandler<T>, mentioning?: readonly string[]): () => void;
 }
 
-/** For `Informer.handle`, where the objects that exist need no look: their owners or their nodes get one anyway. */
+/** For `Informer.handle`, where the objects that exist need no look, because all that depends on them gets one at the start anyway. */
 export const CHANGES_ONLY: readonly string[] = [];
 
 export interface Informers {

@@ -121,3 +121,5 @@ export interface Packed {
 }
 
 export const sizeOf = (entry: KeyValue | undefined): number => (entry instanceof StoredEntry ? entry.size : (entry?.bytes.length ?? 0));
+
+export const isOpenEntry = (entry: KeyValue | undefined): boolean => entry instanceof StoredEntry && entry.isOpen;

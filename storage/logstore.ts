@@ -1,5 +1,5 @@
 import { decideBatch } from "./batch.js";
-import { StoredEntry } from "./entry.js";
+import { isOpenEntry, StoredEntry } from "./entry.js";
 import { StorageError } from "./errors.js";
 import { KeyIndex } from "./keyspace.js";
 import type { RevisionLog } from "./revisionlog.js";
@@ -212,7 +212,7 @@ export class LogStore implements OpenedStore {
       this.#revision = events[events.length - 1].revision;
       const unheard = this.#watchers.publish(events);
       // Open entries stay parsed for their next change, until they are closed.
-      this.#spent = unheard.map((event) => event.entry).filter((entry) => !(entry instanceof StoredEntry && entry.isOpen));
+      this.#spent = unheard.map((event) => event.entry).filter((entry) => !isOpenEntry(entry));
       for (const { type, entry, previous } of events) {
         if (previous) this.#spent.push(previous);
         const seldomRead = entry instanceof StoredEntry && entry.seldomRead;

@@ -1,5 +1,5 @@
 /** Where there are many entries, those that rest are kept in one form only: parsed, and with the parts in common that others have, too. Their bytes are made when a client asks for them. */
-import { StoredEntry } from "./entry.js";
+import { isOpenEntry, type StoredEntry, sizeOf } from "./entry.js";
 import type { ChangeEvent } from "./event.js";
 import { firstSegments } from "./keys.js";
 import type { KeyValue } from "./store.js";
@@ -32,7 +32,7 @@ async function closeAll(entries: readonly (readonly [entry: StoredEntry, neighbo
   }
 }
 
-const openBytes = (entry: KeyValue | undefined): number => (entry instanceof StoredEntry && entry.isOpen ? entry.size : 0);
+const openBytes = (entry: KeyValue | undefined): number => (isOpenEntry(entry) ? sizeOf(entry) : 0);
 
 /**
  * Saves memory by closing entries: only their parsed form is kept, and their bytes are made on demand. This happens when there are many open entries, and only

@@ -17,6 +17,7 @@ import {
 } from "../volume/api.js";
 import { findMatchingVolume, requestedStorage, volumeFitsNode } from "../volume/match.js";
 import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../kinds/core/node/labels.js";
+import { BETA_TO_GA } from "../../kinds/validation/nodelabels.js";
 import { type CapacityFacts, hasEnoughCapacity } from "./capacity.js";
 import type { LimitFacts } from "./limits.js";
 import type { NodeInfo } from "./nodeinfo.js";
@@ -171,10 +172,6 @@ export function chooseVolumes(claims: PodClaims, node: NodeInfo, facts: VolumeFa
 }
 
 export const ZONE_LABELS = [ZONE, REGION, BETA_ZONE, BETA_REGION] as const;
-const ZONE_NAMES: Readonly<Record<string, string>> = {
-  [BETA_ZONE]: ZONE,
-  [BETA_REGION]: REGION,
-};
 
 /** VolumeZone: labels of a bound volume name its zones, joined by `__`. A node without zone labels is in all of them. */
 export function zonesConflict(claims: PodClaims, node: NodeInfo, facts: VolumeFacts): boolean {
@@ -184,7 +181,7 @@ export function zonesConflict(claims: PodClaims, node: NodeInfo, facts: VolumeFa
     for (const key of ZONE_LABELS) {
       const zones = volume?.metadata.labels?.[key];
       if (zones === undefined) continue;
-      const value = node.labels[key] ?? node.labels[ZONE_NAMES[key] ?? key];
+      const value = node.labels[key] ?? node.labels[BETA_TO_GA[key] ?? key];
       if (value === undefined || !zones.split("__").includes(value)) return true;
     }
   }
