@@ -33,14 +33,14 @@ interface RequestSeries {
 
 interface OfResource {
   readonly path: Pick<ResourcePath, "group" | "version" | "resource">;
-  readonly series: Map<string, RequestSeries>;
+  readonly series: RequestSeries[];
   watchEvents: number;
 }
 
 /** Source: CanonicalVerb, CleanVerb. */
-function verbOf({ method, givenType }: FastifyRequest, { subresource, watch }: ResourcePath, scope: string, query: URLSearchParams): string {
+function verbOf({ method, headers }: FastifyRequest, { subresource, watch }: ResourcePath, scope: string, query: URLSearchParams): string {
   if (CONNECTS.has(subresource)) return "CONNECT";
-  if (method === "PATCH") return givenType === APPLY ? "APPLY" : method;
+  if (method === "PATCH") return headers["content-type"] === APPLY ? "APPLY" : method;
   if (method !== "GET" && method !== "HEAD") return method;
   if (watch || flag(query, "watch")) return "WATCH";
   return scope === "resource" ? "GET" : "LIST";
@@ -54,6 +54,8 @@ function dryRunOf(query: URLSearchParams): string {
 
 export class RequestCounts {
   private readonly resources = new Map<string, OfResource>();
+  /** The same by kind, which is found without putting a key together. */
+  private readonly byKind = new WeakMap<Kind, OfResource>();
   /** By kind of request: how many are in progress, and their maximum in the last second. */
   private readonly inFlight = { readOnly: new Peak(), mutating: new Peak() };
 
@@ -86,8 +88,8 @@ export class RequestCounts {
   }
 
   /** Counts the events that a watch sends. */
-  watching({ group, version, resource }: Kind): (events: number) => void {
-    const of = this.of(group, version, resource);
+  watching(kind: Kind): (events: number) => void {
+    const of = this.of(kind);
     return (events) => {
       of.watchEvents += events;
     };
@@ -104,15 +106,19 @@ export class RequestCounts {
     if (size !== undefined) sizes?.observe(Number(size));
   }
 
-  private of(group: string, version: string, resource: string): OfResource {
+  private of(kind: Kind): OfResource {
+    const known = this.byKind.get(kind);
+    if (known) return known;
+    const { group, version, resource } = kind;
     const key = `${group}/${version}/${resource}`;
     let of = this.resources.get(key);
     if (!of) {
       if (this.resources.size >= MOST_RESOURCES)
         for (const [name, { path }] of this.resources) if (!this.kinds.find(path.group, path.version, path.resource)) this.resources.delete(name);
-      of = { path: { group, version, resource }, series: new Map(), watchEvents: 0 };
+      of = { path: { group, version, resource }, series: [], watchEvents: 0 };
       this.resources.set(key, of);
     }
+    this.byKind.set(kind, of);
     return of;
   }
 
@@ -120,12 +126,13 @@ export class RequestCounts {
     const { group, version, resource, subresource, namespace, name } = path;
     const kind = this.kinds.find(group, version, resource);
     if (!kind || !hasSubresource(kind, subresource)) return undefined;
-    const { series } = this.of(group, version, resource);
+    const { series } = this.of(kind);
     const scope = name || request.method === "POST" ? "resource" : namespace ? "namespace" : "cluster";
     const verb = verbOf(request, path, scope, query);
     const dryRun = query.size === 0 ? "" : dryRunOf(query);
-    const key = `${verb} ${subresource} ${scope} ${dryRun}`;
-    let one = series.get(key);
+    let one = series.find(
+      (each) => each.labels.verb === verb && each.labels.subresource === subresource && each.labels.scope === scope && each.dryRun === dryRun,
+    );
     if (!one) {
       one = {
         labels: { verb, group, version, resource, subresource, scope, component: "apiserver" },
@@ -137,14 +144,14 @@ export class RequestCounts {
         withoutOthers: dryRun ? undefined : new Histogram(WITHOUT_OTHERS),
         sizes: verb === "GET" || verb === "LIST" ? new Histogram(SIZES) : undefined,
       };
-      series.set(key, one);
+      series.push(one);
     }
     return one;
   }
 
   families(): readonly MetricFamily[] {
     const resources = [...this.resources.values()];
-    const all = resources.flatMap(({ series }) => [...series.values()]);
+    const all = resources.flatMap(({ series }) => series);
     const histograms = (of: (series: RequestSeries) => Histogram | undefined): MetricFamily["samples"] =>
       all.flatMap((series) => {
         const value = of(series);

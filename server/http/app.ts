@@ -1,4 +1,4 @@
-import type { IncomingMessage } from "node:http";
+import { type IncomingMessage, METHODS as KNOWN_TO_NODE } from "node:http";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest, type FastifyServerOptions } from "fastify";
 import type { KindCatalogue } from "../../kinds/catalogue.js";
 import { parseDuration } from "../../kinds/time.js";
@@ -18,15 +18,14 @@ import { ApiError, badRequest, bareError, internalError, methodNotSupported, typ
 import type { RequestFaults } from "../faults/requests.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import { TooManyRequests } from "../flowcontrol/level.js";
-import { prepareToMeasure } from "../pipeline/requestlimit.js";
+import { needsMeasuring, prepareToMeasure } from "../pipeline/requestlimit.js";
 import type { Services, UserInfo } from "../pipeline/types.js";
 import type { StreamingRuntime } from "../streams/pods.js";
 import { serves } from "../../kinds/releases/index.js";
 import { auditId, record } from "./audited.js";
-import { closeGently, MAX_HEAD_BYTES, prepareConnections, refuseBytes } from "./connection.js";
+import { MAX_HEAD_BYTES, prepareConnections, refuseBytes } from "./connection.js";
 import type { ReplicaPool } from "../replica/index.js";
 import { isLong } from "../replica/weight.js";
-import { keepContentType } from "./contenttype.js";
 import { dispatch } from "./dispatch.js";
 import { serveFaulty } from "./faulty.js";
 import type { DispatchServices, ResourceRequest } from "./handlers/call.js";
@@ -35,19 +34,13 @@ import { type Accepted, negotiate } from "./negotiate.js";
 import type { NonResource } from "./nonresource.js";
 import { plainNotFound } from "./plain.js";
 import { flag, parseQuery } from "./query.js";
-import { isProxied, type ParsedPath, parsePath, type ResourcePath } from "./requestinfo.js";
+import { hasBody, receiveBody } from "./receivebody.js";
+import { type ParsedPath, parsePath, type ResourcePath } from "./requestinfo.js";
 import { sendStatus } from "./respond.js";
 import { followClients, type TlsOptions, tlsSettings } from "./tls.js";
 import { connectionOf, routeUpgrades } from "./upgrade.js";
 import { type ApiRequest, receive, refuse } from "./visit.js";
 import type { StreamClock } from "./watchstream.js";
-
-declare module "fastify" {
-  interface FastifyRequest {
-    /** Undefined before the request is let in. */
-    entered: Entered | undefined;
-  }
-}
 
 export interface AppOptions {
   readonly services: Services;
@@ -75,8 +68,6 @@ export interface AppOptions {
   onInternalError?(error: unknown, request: FastifyRequest): void;
 }
 
-/** kube-apiserver's MaxRequestBodyBytes. */
-const BODY_LIMIT = 3 * 1024 * 1024;
 export const WIRE = { maxHeaderSize: MAX_HEAD_BYTES };
 export const KEEP_ALIVE_MS = 180_000;
 const NO_QUERY = {};
@@ -120,11 +111,10 @@ export function createApp(options: AppOptions): FastifyInstance & { closeStreams
 
 /**
  * The Fastify app: one route for everything, because the paths of an API server are data (kinds come and go) and not code. `at`: which API server is asked.
- * Lifecycle of a request: authentication → impersonation → authorization → body → dispatch → answer; every error ends in `fail`.
+ * Lifecycle of a request: authentication → impersonation → authorization → body → dispatch → answer; every error ends in `sendError`.
  */
 export function createRoutes(at: (request: IncomingMessage) => ServerContext, wire: { https: object } | { http: object }): FastifyInstance {
   const settings: FastifyServerOptions & { https?: object; http?: object } = {
-    bodyLimit: BODY_LIMIT,
     exposeHeadRoutes: false,
     logger: false,
     forceCloseConnections: true,
@@ -142,52 +132,43 @@ export function createRoutes(at: (request: IncomingMessage) => ServerContext, wi
     ...wire,
   };
   const app = Fastify(settings) as FastifyInstance;
-  app.decorateRequest("givenType", "");
   app.decorateRequest("audit", undefined);
   app.decorateRequest("visit", undefined);
-  app.decorateRequest("entered", undefined);
-  app.addHook("onRequest", (request, reply, done) => {
-    keepContentType(request);
-    const id = auditId(request);
-    reply.header("audit-id", id).header("cache-control", "no-cache, private");
-    const { audit } = at(request.raw).options;
-    if (audit?.isEmpty === false) request.audit = record(audit, id, request, reply);
-    done();
-  });
-  app.removeAllContentTypeParsers();
-  app.addContentTypeParser("*", { parseAs: "buffer" }, async (_request: FastifyRequest, body: Buffer) => {
-    await prepareToMeasure(body.length);
-    return body;
-  });
-
-  const handle = async (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => {
-    await serve(at(request.raw), request, reply);
-    request.visit?.leave();
-    return reply;
-  };
-  // a body is read when its client may send it: upstream's filters stand before the handler, too
-  app.addHook("onRequest", (request, reply, done) => {
-    // HTTP/1.1 keeps connections anyway, and Go says nothing of it; one that was to be upgraded is closed
-    if (!connectionOf(request.raw)) reply.raw.removeHeader("connection");
-    const entered = enter(at(request.raw), request, reply).then((known) => {
-      request.entered = known;
-      // a client that leaves before its body has come needs no seat any more
-      if (request.visit) reply.raw.once("close", () => request.visit?.leave());
-    });
-    // what goes on to a program may be of any size, and is read at the program's pace
-    if (isProxied(request.url)) entered.then(() => handle(request, reply)).catch(done);
-    else entered.then(() => done(), done);
-  });
-  app.route({ method: [...METHODS], url: "/*", handler: handle });
+  for (const method of app.supportedMethods) if (KNOWN_TO_NODE.includes(method)) app.addHttpMethod(method, { hasBody: false, overrideExisting: true });
+  const handler = (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => handle(at(request.raw), request, reply);
+  app.route({ method: [...METHODS], url: "/*", handler });
   // methods that Fastify does not route at all
-  app.setNotFoundHandler(handle);
+  app.setNotFoundHandler(handler);
   app.setErrorHandler(async (error, request, reply) => {
     request.visit?.leave();
-    if (isBodyError(error)) closeGently(request.raw.socket);
     await sendError(at(request.raw).options, error, request, reply);
   });
   return app;
 }
+
+async function handle(site: ServerContext, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
+  const id = auditId(request);
+  reply.header("audit-id", id).header("cache-control", "no-cache, private");
+  const { audit } = site.options;
+  if (audit?.isEmpty === false) request.audit = record(audit, id, request, reply);
+  // HTTP/1.1 keeps connections anyway, and Go says nothing of it; one that was to be upgraded is closed
+  if (!connectionOf(request.raw)) reply.raw.removeHeader("connection");
+  const entered = await enter(site, request, reply);
+  // a client that leaves before its body has come needs no seat any more
+  if (request.visit) reply.raw.once("close", () => request.visit?.leave());
+  // A body is read when its client may send it: upstream's filters stand before the handler, too. What goes on to a program may be of any size, and is read at
+  // the program's pace.
+  if (hasBody(request) && !isProxied(entered.parsed)) {
+    const body = await receiveBody(request.raw, reply);
+    if (needsMeasuring(body.length)) await prepareToMeasure();
+    request.body = body;
+  }
+  await serve(site, entered, request, reply);
+  request.visit?.leave();
+  return reply;
+}
+
+const isProxied = (parsed: ParsedPath): boolean => parsed.type === "resource" && parsed.path.subresource === "proxy";
 
 /** Admits a request, and returns its user or the impersonated one. Throws 403 or 429. */
 export type Admit = (requestor: UserInfo, asked: ApiRequest) => Soon<UserInfo>;
@@ -256,9 +237,8 @@ async function enter({ options: { authenticator }, admit }: ServerContext, reque
   return { user: admitted instanceof Promise ? await admitted : admitted, pathname, query, parsed };
 }
 
-async function serve(site: ServerContext, request: FastifyRequest, reply: FastifyReply): Promise<void> {
+async function serve(site: ServerContext, { user, pathname, query, parsed }: Entered, request: FastifyRequest, reply: FastifyReply): Promise<void> {
   const { options } = site;
-  const { user, pathname, query, parsed } = request.entered as Entered;
   const { visit } = request;
   const server = visit ? { ...site.server, services: { ...site.server.services, outside: visit.outside } } : site.server;
   const { kinds } = options.services;
@@ -313,26 +293,9 @@ async function sendError(options: AppOptions, error: unknown, request: FastifyRe
   await sendStatus(reply, status as Status, acceptedOrNone(request), headers);
 }
 
-const isBodyError = (error: unknown): boolean => String((error as { code?: string }).code).startsWith("FST_ERR_CTP");
-
-/** Refusals of Fastify and of the store, in the API's words. */
-function translateError(error: unknown): ApiError | undefined {
-  // Source: etcd api/v3rpc/rpctypes ErrNoSpace
-  if (error instanceof StorageError && error.code === "full") return bareError("etcdserver: mvcc: database space exceeded");
-  const code = (error as { code?: string }).code;
-  if (code === "FST_ERR_CTP_BODY_TOO_LARGE")
-    return new ApiError({
-      kind: "Status",
-      apiVersion: "v1",
-      metadata: {},
-      status: "Failure",
-      message: `Request entity too large: limit is ${BODY_LIMIT}`,
-      reason: "RequestEntityTooLarge",
-      code: 413,
-    });
-  if (isBodyError(error)) return badRequest((error as Error).message);
-  return undefined;
-}
+/** A refusal of the store, in the API's words. Source: etcd api/v3rpc/rpctypes ErrNoSpace. */
+const translateError = (error: unknown): ApiError | undefined =>
+  error instanceof StorageError && error.code === "full" ? bareError("etcdserver: mvcc: database space exceeded") : undefined;
 
 /** How the client reads an error; undefined where it accepts nothing we have. */
 function acceptedOrNone(request: FastifyRequest): Accepted | undefined {

@@ -12,12 +12,18 @@ import { loadOnce } from "../codec/lazy.js";
 import { badRequest, unsupportedMediaType } from "../errors.js";
 import { checkTypeMeta } from "../pipeline/typemeta.js";
 import type { RequestContext } from "../pipeline/types.js";
-import { mediaTypeOf } from "./contenttype.js";
+import { contentTypeOf, mediaTypeOf } from "./contenttype.js";
 
 const protobuf = loadOnce(() => import("../codec/protobuf/body.js"));
 const yamlCodec = loadOnce(() => import("../codec/yaml.js"));
 
-const MEDIA = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
+type BodyForm = "json" | "yaml" | "protobuf";
+
+const FORMS: ReadonlyMap<string, BodyForm> = new Map([
+  ["application/json", "json"],
+  ["application/yaml", "yaml"],
+  ["application/vnd.kubernetes.protobuf", "protobuf"],
+]);
 const DELETE_OPTIONS = {
   group: "",
   version: "v1",
@@ -28,13 +34,11 @@ const DELETE_OPTIONS = {
 const bytesOf = (request: FastifyRequest): Buffer => (request.body as Buffer | undefined) ?? Buffer.alloc(0);
 
 /** The format of the body, JSON by default. Throws a 415 for other types. Source: negotiation.NegotiateInputSerializer. */
-function formOf(request: FastifyRequest): "json" | "yaml" | "protobuf" {
-  if (request.givenType === "") return "json";
-  const type = mediaTypeOf(request.givenType);
-  if (type === "application/json") return "json";
-  if (type === "application/yaml") return "yaml";
-  if (type === "application/vnd.kubernetes.protobuf") return "protobuf";
-  throw unsupportedMediaType(MEDIA);
+function formOf(request: FastifyRequest): BodyForm {
+  const given = contentTypeOf(request);
+  const form = given === "" ? "json" : (FORMS.get(given) ?? FORMS.get(mediaTypeOf(given) ?? ""));
+  if (form) return form;
+  throw unsupportedMediaType([...FORMS.keys()]);
 }
 
 /** Runs a decoder, and turns its errors into a 400 with their text. */

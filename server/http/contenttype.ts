@@ -1,21 +1,7 @@
 import type { FastifyRequest } from "fastify";
 
-declare module "fastify" {
-  interface FastifyRequest {
-    /** The original Content-Type: Fastify gets another one, because it would parse the body by it. */
-    givenType: string;
-  }
-}
-
-/** The type of every body for Fastify. */
-const SHOWN = "application/octet-stream";
-
-/** Stores the original header and hides it from Fastify. Must be called before the body is parsed. */
-export function keepContentType(request: FastifyRequest): void {
-  const given = request.raw.headers["content-type"];
-  request.givenType = given ?? "";
-  if (given !== undefined) request.raw.headers["content-type"] = SHOWN;
-}
+/** The Content-Type header as the client sent it; "" without one. */
+export const contentTypeOf = ({ headers }: FastifyRequest): string => headers["content-type"] ?? "";
 
 const TOKEN = "[!#$%&'*+\\-.^_`|~0-9A-Za-z]+";
 const TYPE = new RegExp(`^${TOKEN}(?:/${TOKEN})?$`);

@@ -37,7 +37,13 @@ interface Restrictions {
   readonly protobuf?: boolean;
 }
 
-const cache = new Map<string, Accepted | null>();
+/** What was accepted, by header and then by `variantOf`. */
+const cache = new Map<string, Accepted[]>();
+const MOST_HEADERS = 256;
+
+const variantOf = ({ transforms = true, protobuf = true, tables = true, routed = true, watchable = false, plain = false }: Restrictions): number =>
+  +transforms + 2 * +protobuf + 4 * +tables + 8 * +routed + 16 * +watchable + 32 * +plain;
+
 const STREAMS = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
 
 /** The router's error when no handler of the path has the requested types. Source: go-restful RouterJSR311.detectRoute. */
@@ -50,15 +56,15 @@ export const notRouted = (produces: readonly string[]): ApiError =>
  */
 export function negotiate(header: string | undefined, options: Restrictions = {}): Accepted {
   if (!header) return { mediaType: "application/json" };
-  const key = `${options.transforms !== false}${options.protobuf !== false}${options.tables !== false}${header}`;
-  let accepted = cache.get(key);
-  if (accepted === undefined) {
-    accepted = find(header, options) ?? null;
-    if (cache.size < 256) cache.set(key, accepted);
-  }
+  const known = cache.get(header) ?? [];
+  const variant = variantOf(options);
+  if (known[variant]) return known[variant];
   const produces = options.watchable ? [...MEDIA, ...STREAMS] : options.plain ? ["text/plain", ...MEDIA] : MEDIA;
   if (options.routed !== false && !routeAccepts(header, produces)) throw notRouted(produces);
+  const accepted = find(header, options);
   if (!accepted) throw notAcceptable(MEDIA);
+  known[variant] = accepted;
+  if (cache.size < MOST_HEADERS) cache.set(header, known);
   return accepted;
 }
 

@@ -50,14 +50,3 @@ export function pathOf(url: string): string {
   const at = url.indexOf("?");
   return at < 0 ? url : url.slice(0, at);
 }
-
-/** Whether a request is passed on to another server. Fast, because most paths need not be parsed for this. */
-export function isProxied(url: string): boolean {
-  if (!url.includes("/proxy")) return false;
-  try {
-    const parsed = parsePath(pathOf(url));
-    return parsed.type === "resource" && parsed.path.subresource === "proxy";
-  } catch {
-    return false;
-  }
-}

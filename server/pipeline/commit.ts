@@ -2,7 +2,7 @@ import { isConvertedOutside, type Kind, storedKind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
 import type { WriteDecision, Encoded, KeyValue } from "../../storage/store.js";
 import { whenAnswered, write } from "./deciding.js";
-import { encodeAt, isStored, objectOf, servedForm, storedForm } from "./objects.js";
+import { encodeAt, encodeDeleted, isStored, objectOf, servedForm, storedForm } from "./objects.js";
 import { encodeFitting } from "./requestlimit.js";
 import { hookOf } from "./resources/types.js";
 import type { Deciding, RequestContext, Services } from "./types.js";
@@ -37,7 +37,9 @@ function decisionOf(services: Deciding, kind: Kind, key: string, { action, objec
   const stored = unchanged && (kind.schema.builtIn || action === "delete") ? objectOf(entry, storedKind(kind)) : storedForm(kind, object, services);
   // Source: etcd3 store.GuaranteedUpdate: a write that would store the same bytes is skipped
   if (unchanged && action === "put" && isStored(entry, kind, stored)) return { action: "none" };
-  if (action === "delete") return { action, encode: (revision) => encodeAt(stored, revision, storedKind(kind).schema) };
+  const { schema } = storedKind(kind);
+  if (action === "delete")
+    return { action, encode: (revision) => (unchanged ? encodeDeleted(entry, stored, revision, schema) : encodeAt(stored, revision, schema)) };
   const encode = (revision: number): Encoded => encodeFitting(storedKind(kind), key, stored, revision, entry?.revision ?? 0);
   return { action, encode: kind.uncached ? (revision) => Object.assign(encode(revision), { seldomRead: true }) : encode };
 }

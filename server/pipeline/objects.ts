@@ -3,6 +3,7 @@ import { sameJson } from "../../kinds/gofmt.js";
 import { apiVersionOf, isConvertedOutside, type Kind, storedKind } from "../../kinds/kind.js";
 import type { KubeObject, ObjectMeta } from "../../kinds/object.js";
 import type { KindSchema } from "../../kinds/schema/schema.js";
+import { isOpenEntry } from "../../storage/entry.js";
 import type { Encoded, KeyValue, MemoFormat as ParsedForm } from "../../storage/store.js";
 import { canonical } from "../codec/canonical.js";
 import { inMapOrder } from "../codec/custom.js";
@@ -230,6 +231,15 @@ export function encodeAt(object: KubeObject, revision: number, schema?: KindSche
   const bytes = Buffer.from(storedText(inMapOrder(memo)));
   writtenBy.set(bytes, schema);
   return { bytes, memo };
+}
+
+/** The same for the tombstone of an unchanged object, whose text differs from the entry's only in the resourceVersion. */
+export function encodeDeleted(entry: KeyValue, object: KubeObject, revision: number, schema: KindSchema): Encoded {
+  const text = isOpenEntry(entry) ? entry.content : undefined;
+  if (typeof text !== "string" || !text.startsWith('{"metadata":{')) return encodeAt(object, revision, schema);
+  // only names and the UID stand before it, and quotes in them are escaped
+  const bytes = text.replace(`"resourceVersion":"${object.metadata.resourceVersion}"`, `"resourceVersion":"${revision}"`);
+  return { bytes, memo: { ...object, metadata: { ...object.metadata, resourceVersion: String(revision) } }, form: PARSED };
 }
 
 /** The entry for an object that another API server over the same store has written, from its stored text. */

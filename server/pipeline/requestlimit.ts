@@ -21,9 +21,11 @@ const FAR_TOO_LARGE = 2 * MAX_REQUEST;
 const encoder = loadOnce(() => import("../codec/protobuf/answer.js"));
 let measure: typeof import("../codec/protobuf/answer.js").measureProtobuf | undefined;
 
-/** Loads the code that measures large objects. Only requests with a long body wait for this, so it does not slow down the start. */
-export async function prepareToMeasure(bodyBytes: number): Promise<void> {
-  if (bodyBytes > MEASURED_FROM / 4) measure ??= (await encoder()).measureProtobuf;
+/** Only requests with a long body wait for the code that measures objects, so it does not slow down the start. */
+export const needsMeasuring = (bodyBytes: number): boolean => bodyBytes > MEASURED_FROM / 4;
+
+export async function prepareToMeasure(): Promise<void> {
+  measure ??= (await encoder()).measureProtobuf;
 }
 
 const varintBytes = (value: number): number => (value < 0x80 ? 1 : 1 + varintBytes(Math.floor(value / 128)));

@@ -31,9 +31,8 @@ export class ReplicaPool implements PipelineReplicas {
 
   /** Answers an authorized request, as the first server would. */
   async serve(request: FastifyRequest, reply: FastifyReply, user: UserInfo, query: URLSearchParams): Promise<void> {
-    const { audit, method, url, givenType, body } = request;
+    const { audit, method, url, body } = request;
     const headers = Object.fromEntries(Object.entries(request.headers).filter(([name]) => !SETTLED.has(name) && !name.startsWith("impersonate-")));
-    if (headers["content-type"] !== undefined) headers["content-type"] = givenType;
     const answered = await this.#ask({ method, url, headers, body: body as Buffer | undefined, user, audit: audit?.wants }, query);
     for (const one of answered.told) {
       if (one.what === "annotate") audit?.annotate(...one.given);

@@ -4,7 +4,7 @@ import { decodeExact, decodeJson, decodeValue } from "../../server/codec/decode.
 import { encodeStored, indented, isInexact, stringify } from "../../server/codec/encode.js";
 import { compact, RawText } from "../../apimachinery/exact.js";
 import { parseExactly, parseJson } from "../../server/codec/json.js";
-import { encodeMessage } from "../../server/codec/protobuf/encode.js";
+import { encodeMessage } from "../../server/codec/protobuf/members.js";
 import { decodeMessage } from "../../server/codec/protobuf/decode.js";
 
 const POD = builtIn("io.k8s.api.core.v1.Pod");

@@ -2,7 +2,7 @@ import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { describe, expect, it } from "vitest";
 import { builtIn } from "../../kinds/schema/schema.js";
 import { decodeBody, type Expected } from "../../server/codec/body.js";
-import { encodeMessage } from "../../server/codec/protobuf/encode.js";
+import { encodeMessage } from "../../server/codec/protobuf/members.js";
 import { wrap } from "../../server/codec/protobuf/envelope.js";
 
 const CONFIG_MAP: Expected = { group: "", version: "v1", kind: "ConfigMap", schema: builtIn("io.k8s.api.core.v1.ConfigMap") };

@@ -8,7 +8,7 @@ import { decodeJson, decodeValue } from "../../server/codec/decode.js";
 import { joinList } from "../../server/http/packedlist.js";
 import { encodeList, encodeProtobuf, measureProtobuf, watchFrame } from "../../server/codec/protobuf/answer.js";
 import { decodeMessage } from "../../server/codec/protobuf/decode.js";
-import { encodeMessage } from "../../server/codec/protobuf/encode.js";
+import { encodeMessage } from "../../server/codec/protobuf/members.js";
 import { unwrap } from "../../server/codec/protobuf/envelope.js";
 import { messageOf } from "../../server/codec/protobuf/messages.js";
 import type { KeyValue } from "../../storage/store.js";

@@ -25,4 +25,19 @@ describe("wire: large bodies", () => {
     expect(await announce("nobody's", `${HOME}/configmaps`)).toBe(401);
     expect(await announce(status.token, `${HOME}/configmaps`)).toBe(403);
   });
+
+  it("are refused at the limit if their length is not announced, and read in pieces below it", async () => {
+    const { ca, url, token } = server.cluster;
+    const post = (name: string, spaces: number): Promise<unknown> =>
+      new Promise((resolve, reject) => {
+        const headers = { authorization: `Bearer ${token}`, "content-type": "Application/JSON; charset=utf-8" };
+        const request = https.request(`${url}${HOME}/configmaps`, { method: "POST", ca, agent: false, headers }, (response) => {
+          resolve(response.statusCode);
+          request.destroy();
+        });
+        request.on("error", reject).write(`{"metadata":${" ".repeat(spaces)}`);
+        request.end(`{"name":"${name}"}}`);
+      });
+    expect([await post("short", 100_000), await post("long", 3 * 1024 * 1024)]).toEqual([201, 413]);
+  });
 });

@@ -4,8 +4,8 @@ import { gvkType, hasProtobuf, structFact } from "../../../kinds/schema/index.js
 import type { KindSchema } from "../../../kinds/schema/schema.js";
 import type { KeyValue } from "../../../storage/store.js";
 import type { ListFrame } from "../encode.js";
-import { encodeMessage, measureMessage } from "./encode.js";
 import { listEnvelope, listItem, wrap, wrappedLength } from "./envelope.js";
+import { encodeMessage, measureMessage } from "./members.js";
 
 const META = "io.k8s.apimachinery.pkg.apis.meta";
 const LIST_META = `${META}.v1.ListMeta`;
@@ -20,7 +20,7 @@ function entryMessage(entry: KeyValue, kind: Kind, objectOf: ObjectOf): Buffer {
   const { schema } = kind;
   const known = messages.get(entry);
   if (known?.schema === schema) return known.bytes;
-  const bytes = encodeMessage(schema.name, objectOf(entry, kind));
+  const bytes = encodeMessage(schema.name, objectOf(entry, kind), true);
   messages.set(entry, { schema, bytes });
   return bytes;
 }

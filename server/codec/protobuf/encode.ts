@@ -6,14 +6,14 @@ import { WireType } from "@bufbuild/protobuf/wire";
 import type { GoScalar, TypeRef } from "../../../kinds/schema/types.js";
 import { byBytes } from "../plan.js";
 import { type MessageField, type ProtobufMessage, messageOf } from "./messages.js";
-import { ProtobufSink } from "./sink.js";
+import type { ProtobufSink } from "./sink.js";
 import { isAbsent, writeSpecial } from "./specials.js";
 
-type EncodedFields = Readonly<Record<string, unknown>>;
+export type EncodedFields = Readonly<Record<string, unknown>>;
 /** Writes the content of a message. */
 type Write = (writer: ProtobufSink, value: unknown) => void;
 /** Writes one field of a struct. */
-type FieldWrite = (writer: ProtobufSink, values: EncodedFields) => void;
+export type FieldWrite = (writer: ProtobufSink, values: EncodedFields) => void;
 
 const writers = new Map<string, Write>();
 
@@ -72,7 +72,7 @@ function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): 
   };
 }
 
-function fieldWriter(field: MessageField): FieldWrite {
+export function fieldWriter(field: MessageField): FieldWrite {
   const { no } = field;
   if ("message" in field) {
     const inner = messageWriter(field.message);
@@ -166,49 +166,3 @@ function mapWriter(no: number, of: TypeRef): (writer: ProtobufSink, map: Encoded
     }
   };
 }
-
-/** The message of a struct without an envelope. `object` is canonical JSON; fields without a protobuf form (kind, apiVersion) are ignored. */
-export function encodeMessage(struct: string, object: object): Buffer {
-  // messages are written whole, in one turn
-  structWriter(struct)(sink.reset(), object);
-  return sink.finish();
-}
-
-/** The lengths of objects' members, as fields of a message. */
-const sizes = new WeakMap<object, { readonly field: MessageField; readonly bytes: number }>();
-const measures = new Map<string, (object: EncodedFields) => number>();
-
-/**
- * The length of a struct's message. Each member is measured once: after a write, an object shares its unchanged members with the old one. So members must not
- * be modified afterwards.
- */
-export function measureMessage(struct: string, object: object): number {
-  let measure = measures.get(struct);
-  if (!measure) {
-    measure = memberMeasure(messageOf(struct)?.fields ?? []);
-    measures.set(struct, measure);
-  }
-  return measure(object as EncodedFields);
-}
-
-function memberMeasure(fields: readonly MessageField[]): (object: EncodedFields) => number {
-  const members = fields.map((field) => ({ field, write: fieldWriter(field) }));
-  return (object) => {
-    let total = 0;
-    for (const { field, write } of members) {
-      const member = "json" in field ? object[field.json] : undefined;
-      const part = typeof member === "object" && member !== null ? member : undefined;
-      const known = part && sizes.get(part);
-      if (known?.field === field) {
-        total += known.bytes;
-        continue;
-      }
-      write(sink.reset(), object);
-      if (part) sizes.set(part, { field, bytes: sink.length });
-      total += sink.length;
-    }
-    return total;
-  };
-}
-
-const sink = new ProtobufSink();

@@ -110,6 +110,11 @@ export class ProtobufSink {
 
   bytes(value: Uint8Array): this {
     this.#varint(value.length);
+    return this.raw(value);
+  }
+
+  /** Bytes that are encoded already. */
+  raw(value: Uint8Array): this {
     this.#room(value.length);
     this.#data.set(value, this.#pos);
     this.#pos += value.length;

@@ -9,8 +9,7 @@ import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
 const isRequest = ({ kind }: AdmissionAttributes): boolean => kind.group === "certificates.k8s.io" && kind.resource === "certificatesigningrequests";
 
 /** The old object of an update; undefined for other kinds and for other subresources. */
-const updateOf = (a: AdmissionAttributes, subresource: string): KubeObject | undefined =>
-  a.operation === "UPDATE" && a.subresource === subresource && isRequest(a) ? a.old : undefined;
+const updateOf = (a: AdmissionAttributes, subresource: string): KubeObject | undefined => (a.subresource === subresource && isRequest(a) ? a.old : undefined);
 
 /** Whether the user has a right on a signer, or on all signers of its domain. Source: pkg/certauthorization IsAuthorizedForSignerName. */
 function mayFor(verb: string, signer: string, { user, trusted }: RequestContext, { authorizer }: Deciding): boolean {
@@ -26,6 +25,7 @@ function mayFor(verb: string, signer: string, { user, trusted }: RequestContext,
  */
 export const certificateApproval: AdmissionPlugin = {
   name: "CertificateApproval",
+  operations: ["UPDATE"],
   validate(a, ctx, services) {
     const old = updateOf(a, "approval");
     if (!old) return;
@@ -37,6 +37,7 @@ export const certificateApproval: AdmissionPlugin = {
 /** To add the certificate or conditions to a request, a user needs the right to sign for its signer. Source: plugin/pkg/admission/certificates/signing. */
 export const certificateSigning: AdmissionPlugin = {
   name: "CertificateSigning",
+  operations: ["UPDATE"],
   validate(a, ctx, services) {
     const old = updateOf(a, "status");
     if (!old) return;
@@ -53,8 +54,9 @@ const MASTERS = "system:masters";
 /** A certificate cannot make its user an administrator. Source: plugin/pkg/admission/certificates/subjectrestriction. */
 export const certificateSubjectRestriction: AdmissionPlugin = {
   name: "CertificateSubjectRestriction",
+  operations: ["CREATE"],
   validate(a) {
-    if (a.operation !== "CREATE" || a.subresource !== "" || !isRequest(a) || a.object?.spec?.signerName !== CLIENT_SIGNER) return;
+    if (a.subresource !== "" || !isRequest(a) || a.object?.spec?.signerName !== CLIENT_SIGNER) return;
     if (organizations(a).includes(MASTERS)) throw refusal(a, `use of ${CLIENT_SIGNER} signer with ${MASTERS} group is not allowed`);
   },
 };

@@ -17,7 +17,7 @@ import { serviceAccount } from "./serviceaccount.js";
 import { storageObjectInUseProtection } from "./storageobjectinuseprotection.js";
 import type { AdmissionSettings } from "./switches.js";
 import { taintNodesByCondition } from "./taintnodesbycondition.js";
-import type { Admission, AdmissionPlugin, AdmissionAttributes, ReinvocationContext } from "./types.js";
+import type { Admission, AdmissionOperation, AdmissionPlugin, AdmissionAttributes, ReinvocationContext } from "./types.js";
 
 /** The plugins before policies and webhooks. */
 const first = (settings: AdmissionSettings): readonly AdmissionPlugin[] => [
@@ -85,11 +85,15 @@ export type AdmissionStep = "admit" | "validate";
 
 /** Makes the chain for a list of plugins. */
 export function chainOf(plugins: readonly AdmissionPlugin[], counts?: ChainCounts): Admission {
-  // most plugins have only one of the two parts, and every write runs through here
-  const admitting = plugins.filter((plugin) => plugin.admit);
-  const validating = plugins.filter((plugin) => plugin.validate);
+  // most plugins have only one of the two parts, and handle few operations
+  const byOperation = (step: AdmissionStep): Readonly<Record<AdmissionOperation, readonly AdmissionPlugin[]>> => {
+    const of = (operation: AdmissionOperation): AdmissionPlugin[] => plugins.filter((one) => one[step] && (one.operations?.includes(operation) ?? true));
+    return { CREATE: of("CREATE"), UPDATE: of("UPDATE"), DELETE: of("DELETE"), CONNECT: of("CONNECT") };
+  };
+  const lists = { admit: byOperation("admit"), validate: byOperation("validate") };
   const asking = plugins.filter((plugin) => plugin.asks);
-  const inTurn = (step: AdmissionStep, list: readonly AdmissionPlugin[], { operation }: AdmissionAttributes, run: (plugin: AdmissionPlugin) => void): void => {
+  const inTurn = (step: AdmissionStep, { operation }: AdmissionAttributes, run: (plugin: AdmissionPlugin) => void): void => {
+    const list = lists[step][operation];
     const times = counts?.begins(step, operation) ? [performance.now()] : undefined;
     let at = 0;
     try {
@@ -109,13 +113,13 @@ export function chainOf(plugins: readonly AdmissionPlugin[], counts?: ChainCount
     admit: (attributes, ctx, services) => {
       const rounds = new TwoRounds();
       const admit = (plugin: AdmissionPlugin): void => plugin.admit?.(attributes, ctx, services, rounds);
-      inTurn("admit", admitting, attributes, admit);
+      inTurn("admit", attributes, admit);
       rounds.isSecond = true;
-      if (rounds.wanted) inTurn("admit", admitting, attributes, admit);
+      if (rounds.wanted) inTurn("admit", attributes, admit);
       return rounds.isWritten;
     },
     validate: (attributes, ctx, services) => {
-      inTurn("validate", validating, attributes, (plugin) => plugin.validate?.(attributes, ctx, services));
+      inTurn("validate", attributes, (plugin) => plugin.validate?.(attributes, ctx, services));
     },
   };
 }

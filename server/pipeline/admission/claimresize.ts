@@ -6,9 +6,10 @@ import type { AdmissionPlugin } from "./types.js";
 /** Source: plugin/pkg/admission/storage/persistentvolume/resize. */
 export const claimResize: AdmissionPlugin = {
   name: "PersistentVolumeClaimResize",
+  operations: ["UPDATE"],
   validate(a, _ctx, services) {
-    const { operation, kind, subresource, object, old } = a;
-    if (!object || !old || operation !== "UPDATE" || kind.group !== "" || kind.resource !== "persistentvolumeclaims" || subresource !== "") return;
+    const { kind, subresource, object, old } = a;
+    if (!object || !old || kind.group !== "" || kind.resource !== "persistentvolumeclaims" || subresource !== "") return;
     const now = object.spec?.resources?.requests?.storage;
     const was = old.spec?.resources?.requests?.storage;
     if (now === undefined || was === undefined || compareQuantity(now, was) <= 0) return;

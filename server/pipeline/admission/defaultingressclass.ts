@@ -6,8 +6,9 @@ import type { AdmissionPlugin } from "./types.js";
 /** Source: plugin/pkg/admission/network/defaultingressclass. */
 export const defaultIngressClass: AdmissionPlugin = {
   name: "DefaultIngressClass",
-  admit({ operation, kind, subresource, object }, _ctx, services) {
-    if (!object || operation !== "CREATE" || kind.group !== "networking.k8s.io" || kind.resource !== "ingresses" || subresource !== "") return;
+  operations: ["CREATE"],
+  admit({ kind, subresource, object }, _ctx, services) {
+    if (!object || kind.group !== "networking.k8s.io" || kind.resource !== "ingresses" || subresource !== "") return;
     if ((object.spec?.ingressClassName ?? undefined) !== undefined) return;
     if (object.metadata.annotations?.["kubernetes.io/ingress.class"] !== undefined) return;
     const found = newestClass(peekAll(services, INGRESS_CLASSES).filter(isDefaultIngressClass));

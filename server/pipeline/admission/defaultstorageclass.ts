@@ -17,8 +17,9 @@ export const defaultClass = (classes: readonly KubeObject[]): KubeObject | undef
 /** Source: plugin/pkg/admission/storage/storageclass/setdefault. */
 export const defaultStorageClass: AdmissionPlugin = {
   name: "DefaultStorageClass",
-  admit({ operation, kind, subresource, object }, _ctx, services) {
-    if (!object || operation !== "CREATE" || kind.group !== "" || kind.resource !== "persistentvolumeclaims" || subresource !== "") return;
+  operations: ["CREATE"],
+  admit({ kind, subresource, object }, _ctx, services) {
+    if (!object || kind.group !== "" || kind.resource !== "persistentvolumeclaims" || subresource !== "") return;
     if (object.spec.storageClassName !== undefined && object.spec.storageClassName !== null) return;
     if (object.metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] !== undefined) return;
     const found = defaultClass(peekAll(services, STORAGE_CLASSES));

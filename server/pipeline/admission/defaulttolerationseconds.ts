@@ -8,6 +8,7 @@ const SECONDS = 300;
 /** Source: plugin/pkg/admission/defaulttolerationseconds. */
 export const defaultTolerationSeconds: AdmissionPlugin = {
   name: "DefaultTolerationSeconds",
+  operations: ["CREATE", "UPDATE"],
   admit({ kind, subresource, object }) {
     if (!object || kind.group !== "" || kind.resource !== "pods" || subresource !== "") return;
     const tolerations: Toleration[] = object.spec.tolerations ?? [];

@@ -7,8 +7,9 @@ import type { AdmissionPlugin } from "./types.js";
 /** Upstream wraps this around the chain of custom resources. Source: apiextensions-apiserver customresource_handler.go forbidCreateAdmission. */
 export const definitionTerminating: AdmissionPlugin = {
   name: "ForbidCreate",
-  admit({ operation, kind, name }, _ctx, services) {
-    if (kind.schema.builtIn || operation !== "CREATE") return;
+  operations: ["CREATE"],
+  admit({ kind, name }, _ctx, services) {
+    if (kind.schema.builtIn) return;
     const definition = peek(services, DEFINITIONS, `${kind.resource}.${kind.group}`);
     if (definition && isConditionTrue(definition, "Terminating"))
       throw forbidden(resourceName(kind), name, "create not allowed while custom resource definition is terminating");

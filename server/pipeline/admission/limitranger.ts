@@ -15,6 +15,7 @@ const MAX_MILLI = Number((1n << 63n) / 1000n);
 /** Source: plugin/pkg/admission/limitranger. */
 export const limitRanger: AdmissionPlugin = {
   name: "LimitRanger",
+  operations: ["CREATE", "UPDATE"],
   admit(a, _ctx, services) {
     if (!a.object || !applies(a) || a.kind.resource !== "pods") return;
     for (const range of rangesOf(a, services)) setDefaults(a.object, itemsOf(range));
@@ -33,7 +34,7 @@ export const limitRanger: AdmissionPlugin = {
 
 /** Claims whenever they are written; pods when they are made and when they are resized. Nothing that is on its way out. */
 function applies({ kind, operation, subresource, old }: AdmissionAttributes): boolean {
-  if (kind.group !== "" || operation === "DELETE" || old?.metadata.deletionTimestamp) return false;
+  if (kind.group !== "" || old?.metadata.deletionTimestamp) return false;
   if (kind.resource === "persistentvolumeclaims") return subresource === "";
   return kind.resource === "pods" && (operation === "CREATE" ? subresource === "" : subresource === "resize");
 }

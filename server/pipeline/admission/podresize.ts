@@ -18,8 +18,8 @@ const endingResources = ({ spec }: KubeObject): unknown[] =>
   (spec.initContainers ?? []).flatMap((c: { restartPolicy?: string; resources?: object }) => (c.restartPolicy === "Always" ? [] : [c.resources ?? {}]));
 
 /** The node of a pod whose spec changes. */
-function changedOn({ kind, subresource, operation, object, old }: AdmissionAttributes): string | undefined {
-  if (operation !== "UPDATE" || kind.group !== "" || kind.resource !== "pods" || !object || !old) return undefined;
+function changedOn({ kind, subresource, object, old }: AdmissionAttributes): string | undefined {
+  if (kind.group !== "" || kind.resource !== "pods" || !object || !old) return undefined;
   if (subresource !== "" && subresource !== "resize") return undefined;
   return object.metadata.generation === old.metadata.generation ? undefined : object.spec.nodeName || undefined;
 }
@@ -33,6 +33,7 @@ function nodeOf(a: AdmissionAttributes, services: Deciding, name: string): KubeO
 /** A pod changes only into what its node can run. Source: plugin/pkg/admission/nodedeclaredfeatures. */
 export const nodeDeclaredFeatures: AdmissionPlugin = {
   name: "NodeDeclaredFeatureValidator",
+  operations: ["UPDATE"],
   validate(a, _ctx, services) {
     const name = changedOn(a);
     if (name === undefined) return;
@@ -52,6 +53,7 @@ const AMOUNTS = [
 /** A pod that is resized still fits into its node. Source: plugin/pkg/admission/podresize. */
 export const podResize: AdmissionPlugin = {
   name: "PodResizeValidator",
+  operations: ["UPDATE"],
   validate(a, _ctx, services) {
     const name = a.subresource === "resize" ? changedOn(a) : undefined;
     if (name === undefined) return;

@@ -17,8 +17,9 @@ function topologyLabels(services: Deciding, node: string): Record<string, string
  */
 export const podTopologyLabels: AdmissionPlugin = {
   name: "PodTopologyLabels",
-  admit({ operation, kind, subresource, object }, _ctx, services) {
-    if (!object || operation !== "CREATE" || kind.group !== "" || kind.resource !== "pods") return;
+  operations: ["CREATE"],
+  admit({ kind, subresource, object }, _ctx, services) {
+    if (!object || kind.group !== "" || kind.resource !== "pods") return;
     const bound: string | undefined = subresource === "binding" && object.target?.kind === "Node" ? object.target.name : undefined;
     const node = subresource === "" ? object.spec?.nodeName : bound;
     if (!node) return;

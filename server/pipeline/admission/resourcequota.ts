@@ -25,15 +25,16 @@ const SELF: RequestContext = {
  */
 export const resourceQuota: AdmissionPlugin = {
   name: "ResourceQuota",
+  operations: ["CREATE", "UPDATE"],
   validate(a, ctx, services) {
     const { kind, operation, object, old, subresource } = a;
-    if (!object || operation === "DELETE" || operation === "CONNECT" || !kind.namespaced) return;
+    if (!object || !kind.namespaced) return;
     const quotas = peekAll(services, RESOURCE_QUOTAS, a.namespace);
     const evaluator = quotas.length > 0 ? evaluatorOf(kind.group, kind.resource) : undefined;
     if (!evaluator) return;
     // custom objects are only counted
     const stored = (one: KubeObject): KubeObject => (kind.schema.builtIn ? storedForm(kind, one, services) : one);
-    const request = { operation, subresource, object: stored(object), old: old && stored(old) };
+    const request = { operation: operation as "CREATE" | "UPDATE", subresource, object: stored(object), old: old && stored(old) };
     const charges = chargeQuotas(evaluator, quotas, request, factsOf(services));
     if ("refused" in charges) throw refusal(a, charges.refused);
     if (ctx.dryRun) return;

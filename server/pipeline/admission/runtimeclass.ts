@@ -11,6 +11,7 @@ import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
 /** What a pod's runtime costs, and where it runs, comes from its class. Source: plugin/pkg/admission/runtimeclass. */
 export const runtimeClass: AdmissionPlugin = {
   name: "RuntimeClass",
+  operations: ["CREATE"],
   admit(a, _ctx, services) {
     const spec = podSpec(a);
     if (typeof spec?.runtimeClassName !== "string") return;
@@ -40,8 +41,8 @@ export const runtimeClass: AdmissionPlugin = {
 
 const MISMATCH = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 
-const podSpec = ({ operation, kind, subresource, object }: AdmissionAttributes): KubeObject["spec"] =>
-  operation === "CREATE" && kind.group === "" && kind.resource === "pods" && subresource === "" ? object?.spec : undefined;
+const podSpec = ({ kind, subresource, object }: AdmissionAttributes): KubeObject["spec"] =>
+  kind.group === "" && kind.resource === "pods" && subresource === "" ? object?.spec : undefined;
 
 function classOf(a: AdmissionAttributes, services: Deciding, name: string): KubeObject {
   const found = peek(services, RUNTIME_CLASSES, name);

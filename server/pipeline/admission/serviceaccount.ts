@@ -15,6 +15,7 @@ const MIRROR = "kubernetes.io/config.mirror";
 /** Source: plugin/pkg/admission/serviceaccount. */
 export const serviceAccount: AdmissionPlugin = {
   name: "ServiceAccount",
+  operations: ["CREATE", "UPDATE"],
   admit(a, _ctx, services) {
     const { object } = a;
     if (!object || a.operation !== "CREATE" || !isPod(a)) return;

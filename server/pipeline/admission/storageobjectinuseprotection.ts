@@ -10,8 +10,9 @@ const FINALIZER: Readonly<Record<string, string>> = {
 /** Source: plugin/pkg/admission/storage/storageobjectinuseprotection. */
 export const storageObjectInUseProtection: AdmissionPlugin = {
   name: "StorageObjectInUseProtection",
-  admit({ operation, kind, subresource, object }) {
-    if (!object || operation !== "CREATE" || subresource !== "") return;
+  operations: ["CREATE"],
+  admit({ kind, subresource, object }) {
+    if (!object || subresource !== "") return;
     const finalizer = FINALIZER[`${kind.group}/${kind.resource}`];
     if (!finalizer) return;
     const finalizers = object.metadata.finalizers ?? [];

@@ -2,7 +2,7 @@ import type { Kind } from "../../../kinds/kind.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import type { Deciding, RequestContext } from "../types.js";
 
-type AdmissionOperation = "CREATE" | "UPDATE" | "DELETE" | "CONNECT";
+export type AdmissionOperation = "CREATE" | "UPDATE" | "DELETE" | "CONNECT";
 
 /** The type of an object that differs from its resource's: the Scale of a Deployment, the Binding of a Pod. */
 export type ObjectType = Pick<Kind, "group" | "version" | "kind" | "schema" | "defaults">;
@@ -27,6 +27,8 @@ export interface AdmissionAttributes {
 export interface AdmissionPlugin {
   /** The plugin's name upstream. */
   readonly name: string;
+  /** The operations for which the chain calls it; absent: all. Source: admission.Handler Handles. */
+  readonly operations?: readonly AdmissionOperation[];
   /** Whether there are webhooks that may get the object. */
   asks?(): boolean;
   admit?(attributes: AdmissionAttributes, ctx: RequestContext, services: Deciding, rounds: ReinvocationContext): void;

@@ -4,7 +4,7 @@ import { internalEqual } from "../../../kinds/core/pod/internal.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import { takeStartSnapshot } from "../../../kubelet/inside/recipe/start.js";
 import type { PodEnvironment } from "../../../kubelet/inside/types.js";
-import { encodeMessage } from "../../../server/codec/protobuf/encode.js";
+import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 import { validateCreate } from "../../../server/pipeline/strategy.js";
 import { growthOf, readsOf } from "../../support/reads.js";
 import { made } from "../support.js";

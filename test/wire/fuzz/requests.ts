@@ -3,7 +3,7 @@ import { seededRandom } from "../../../cluster/random.js";
 import { apiVersionOf } from "../../../kinds/kind.js";
 import { builtIn } from "../../../kinds/schema/schema.js";
 import { decodeValue } from "../../../server/codec/decode.js";
-import { encodeMessage } from "../../../server/codec/protobuf/encode.js";
+import { encodeMessage } from "../../../server/codec/protobuf/members.js";
 import { wrap } from "../../../server/codec/protobuf/envelope.js";
 import { jsonToYaml } from "../../../server/codec/yaml.js";
 import { ACTIONS, type Seed, SEEDS } from "./objects.js";

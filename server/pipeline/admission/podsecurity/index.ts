@@ -10,8 +10,9 @@ export function podSecurity(settings: PodSecuritySettings = {}): AdmissionPlugin
   const rules = rulesOf(settings);
   return {
     name: "PodSecurity",
+    operations: ["CREATE", "UPDATE"],
     validate(a, ctx, services) {
-      if (!a.object || (a.operation !== "CREATE" && a.operation !== "UPDATE")) return;
+      if (!a.object) return;
       const { group, resource } = a.kind;
       if (group === "" && resource === "pods") return judgePod(rules, a, ctx, services);
       if (a.subresource !== "") return;

@@ -1,7 +1,7 @@
 import { NumberText, RawText, jsonText } from "../../../../apimachinery/exact.js";
 import type { KubeObject } from "../../../../kinds/object.js";
 import type { KindSchema } from "../../../../kinds/schema/schema.js";
-import type { FieldSet } from "./fieldset.js";
+import { equal, type FieldSet, union } from "./fieldset.js";
 
 /**
  * The fields that the creator of an object owns depend on the object's keys, but not on most values. So similar objects (the pods of one ReplicaSet, Events, a
@@ -56,4 +56,17 @@ export function fieldsOfNew(schema: KindSchema, subresource: string, object: Kub
   if (known.size >= MAX_KNOWN) known.clear();
   known.set(text, { schema, fields });
   return fields;
+}
+
+/** By a manager's set: the fields that it took last, and the result. That is held weakly, or a set would keep all that have grown out of it. */
+const grown = new WeakMap<FieldSet, { readonly taken: FieldSet; readonly all: WeakRef<FieldSet> }>();
+
+/** A manager's fields with those that it has taken. Similar objects mostly get the same change, and then share the result and its encoded form. */
+export function fieldsWith(owned: FieldSet, taken: FieldSet): FieldSet {
+  const before = grown.get(owned);
+  const known = before && equal(before.taken, taken) ? before.all.deref() : undefined;
+  if (known) return known;
+  const all = union(owned, taken);
+  if (all !== owned) grown.set(owned, { taken, all: new WeakRef(all) });
+  return all;
 }

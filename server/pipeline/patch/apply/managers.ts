@@ -5,9 +5,9 @@
 import type { KubeObject, ManagedFieldsEntry } from "../../../../kinds/object.js";
 import type { KindSchema } from "../../../../kinds/schema/schema.js";
 import { sameJson } from "../../../../kinds/gofmt.js";
-import { fieldsOfNew } from "./alike.js";
+import { fieldsOfNew, fieldsWith } from "./alike.js";
 import { type Comparison, compare } from "./compare.js";
-import { difference, type FieldSet, isEmpty, type FieldSetPattern, setOfFields, union } from "./fieldset.js";
+import { difference, type FieldSet, isEmpty, type FieldSetPattern, setOfFields } from "./fieldset.js";
 import { capUpdateManagers, decodeManaged, encodeManaged, identifier, type ManagedFields } from "./managed.js";
 import { findTypeMismatches } from "./fit.js";
 import { MergeError } from "./merge.js";
@@ -181,7 +181,7 @@ export function trackUpdate(context: WriteContext, type: MergeType, live: KubeOb
       operation: "Update",
       apiVersion: context.apiVersion,
       subresource,
-      set: previous ? union(taken, previous.set) : taken,
+      set: previous ? fieldsWith(previous.set, taken) : taken,
       time: wholeSeconds(context.nowIso),
     });
   }

@@ -1,0 +1,79 @@
+/**
+ * The message of a whole object, member by member. After a write, an object shares its unchanged members with the old one: a pod with a new status has the same
+ * spec. So the bytes of each member are made once.
+ */
+import { type EncodedFields, type FieldWrite, fieldWriter } from "./encode.js";
+import { type MessageField, messageOf } from "./messages.js";
+import { ProtobufSink } from "./sink.js";
+
+interface MemberWriter {
+  readonly field: MessageField;
+  readonly write: FieldWrite;
+}
+
+/** Where the last message of a stored object has a member, with its tag. */
+interface WrittenMember {
+  readonly field: MessageField;
+  readonly message: Buffer;
+  readonly start: number;
+  readonly end: number;
+}
+
+// messages are written whole, in one turn
+const sink = new ProtobufSink();
+const writers = new Map<string, readonly MemberWriter[]>();
+const written = new WeakMap<object, WrittenMember>();
+const sizes = new WeakMap<object, { readonly field: MessageField; readonly bytes: number }>();
+
+function writersOf(struct: string): readonly MemberWriter[] {
+  let members = writers.get(struct);
+  if (!members) {
+    const message = messageOf(struct);
+    if (!message) throw new Error(`no protobuf message of ${struct}`);
+    members = message.fields.map((field) => ({ field, write: fieldWriter(field) }));
+    writers.set(struct, members);
+  }
+  return members;
+}
+
+/** The value of a field, if the next object can share it. Each write makes new metadata. */
+function sharedMember(object: object, field: MessageField): object | undefined {
+  const member = "json" in field && field.json !== "metadata" ? (object as EncodedFields)[field.json] : undefined;
+  return typeof member === "object" && member !== null ? member : undefined;
+}
+
+/**
+ * The message of a struct without an envelope. `object` is canonical JSON; fields without a protobuf form (kind, apiVersion) are ignored. `isStored`: its
+ * members are never modified, so their bytes are remembered.
+ */
+export function encodeMessage(struct: string, object: object, isStored = false): Buffer {
+  const places: [member: object, field: MessageField, start: number, end: number][] = [];
+  sink.reset();
+  for (const { field, write } of writersOf(struct)) {
+    const start = sink.length;
+    const member = sharedMember(object, field);
+    const known = member && written.get(member);
+    if (known?.field === field) sink.raw(known.message.subarray(known.start, known.end));
+    else write(sink, object as EncodedFields);
+    if (member && isStored) places.push([member, field, start, sink.length]);
+  }
+  const message = sink.finish();
+  for (const [member, field, start, end] of places) written.set(member, { field, message, start, end });
+  return message;
+}
+
+/** The length of a struct's message, without keeping its bytes. Members must not be modified afterwards. */
+export function measureMessage(struct: string, object: object): number {
+  let total = 0;
+  for (const { field, write } of writersOf(struct)) {
+    const member = sharedMember(object, field);
+    let size = member && sizes.get(member);
+    if (size?.field !== field) {
+      write(sink.reset(), object as EncodedFields);
+      size = { field, bytes: sink.length };
+      if (member) sizes.set(member, size);
+    }
+    total += size.bytes;
+  }
+  return total;
+}

@@ -1,0 +1,39 @@
+/** Receives the bytes of a request's body. Handlers decode them: how depends on the verb and the kind, so Fastify's parsers are of no use. */
+import type { IncomingMessage } from "node:http";
+import type { FastifyReply, FastifyRequest } from "fastify";
+import { type ApiError, badRequest, custom } from "../errors.js";
+import { closeGently } from "./connection.js";
+
+/** kube-apiserver's MaxRequestBodyBytes. */
+const BODY_LIMIT = 3 * 1024 * 1024;
+const WITH_BODY: ReadonlySet<string> = new Set(["POST", "PUT", "PATCH", "DELETE", "OPTIONS"]);
+
+export const hasBody = ({ method, headers }: FastifyRequest): boolean =>
+  WITH_BODY.has(method) && (headers["transfer-encoding"] !== undefined || (headers["content-length"] ?? "0") !== "0");
+
+/** Rejects with a 413 as soon as it is known that the body is too long. The connection then ends, because the client may go on sending. */
+export function receiveBody(request: IncomingMessage, reply: FastifyReply): Promise<Buffer> {
+  return new Promise((resolve, reject) => {
+    const refuse = (error: ApiError): void => {
+      request.off("data", take).off("end", end);
+      reply.header("connection", "close");
+      closeGently(request.socket);
+      reject(error);
+    };
+    const chunks: Buffer[] = [];
+    let length = 0;
+    const take = (chunk: Buffer): void => {
+      length += chunk.length;
+      if (length > BODY_LIMIT) refuse(tooLarge());
+      else chunks.push(chunk);
+    };
+    const end = (): void => resolve(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks, length));
+    if (Number(request.headers["content-length"]) > BODY_LIMIT) return refuse(tooLarge());
+    request
+      .on("data", take)
+      .on("end", end)
+      .on("error", (error) => reject(badRequest(error.message)));
+  });
+}
+
+const tooLarge = (): ApiError => custom(413, "RequestEntityTooLarge", `Request entity too large: limit is ${BODY_LIMIT}`);
