@@ -14,6 +14,7 @@ import { programsOf } from "./images.js";
 import { withPools } from "./nodepools.js";
 import { warn } from "./print.js";
 import { quote } from "./shell.js";
+import { inlineLess } from "./script/inlining.js";
 
 export function execCommand(): Command {
   const command = new Command("exec")
@@ -71,6 +72,7 @@ async function exec(words: string[], given: ClusterFlags & AuditFlags & DataFlag
       shortestStopMs: SHORTEST_STOP_MS,
     });
     try {
+      await inlineLess();
       process.exitCode = await runInTerminal(words, environmentFor(cluster, kubeconfig));
       isKept = keepOnFailure === true && process.exitCode !== 0;
       await exportOnExit(cluster, flags);

@@ -40,6 +40,7 @@ import { untilSignal } from "./signals.js";
 import { spinner } from "./spinner.js";
 import { sayLastLine, untilUnread } from "./unread.js";
 import { addWebhookFlags, type WebhookFlags } from "./webhooks.js";
+import { inlineLess } from "./script/inlining.js";
 
 interface UpFlags extends ClusterFlags, DnsFlags, ServiceAccountOptions, WebhookFlags, AuditFlags, DataFlags {
   readonly state: string;
@@ -197,6 +198,8 @@ async function up(given: UpFlags, command: Command): Promise<void> {
   if (flags.from !== undefined) warn(...(await missingClassesIn(cluster)));
   giveBackWhenIdle();
   sayLastLine();
+  // a cluster that starts again may be large, and is ready sooner without this
+  if (cluster.made) await inlineLess();
   // the first objects of users need more types than a start
   setImmediate(parseAllFacts);
   if (await Promise.race([signalled.then(() => true), unread, orphaned])) tell("", "Stopping");

@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { runInThisContext, Script } from "node:vm";
+import { compiled, withUsualInlining } from "./inlining.js";
 import { FOLDER } from "./name.js";
 import type { ScriptParts } from "./parts.js";
 
@@ -30,11 +31,9 @@ export function compileScript(file: string): Script {
     // without the cache, a start only takes longer
   }
   const text = readFileSync(file, "latin1");
-  return new Script(`(function(exports,require,module,__filename,__dirname,__import){${text}\n})`, { filename: FOLDER + path.basename(file), cachedData });
+  const source = `(function(exports,require,module,__filename,__dirname,__import){${text}\n})`;
+  return withUsualInlining(() => new Script(source, { filename: FOLDER + path.basename(file), cachedData }));
 }
-
-/** scripts/codecache.mjs puts a map here, and stores what V8 has compiled of each script by the end. */
-const compiled = globalThis as { mockubeScripts?: Map<string, Script> };
 
 /** Runs a script of the package, and returns what it exports. */
 export function run<Exports>(file: string): Exports {

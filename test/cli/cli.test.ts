@@ -46,12 +46,17 @@ function expectLine(end: { code: unknown; stdout: string; stderr: string }, text
   expect(end.code).not.toBe(0);
 }
 
-it("starts from the code that was compiled when it was built", () => {
+it.each(["", "await inlineLess();"])("starts from the code that was compiled when it was built %s", (before) => {
   const scripts = ["mockube.cjs", "programs.cjs", "light.cjs"].map((name) => path.join(buildOnce(), "../dist/cli", name));
-  const look = `import { compileScript } from "${import.meta.resolve("../../cli/script/load.js")}"; console.log(...process.argv.slice(1).map((file) => compileScript(file).cachedDataRejected));`;
+  const look = `import { compileScript } from "${import.meta.resolve("../../cli/script/load.js")}";
+    import { inlineLess } from "${import.meta.resolve("../../cli/script/inlining.js")}";
+    import { cachedDataVersionTag } from "node:v8";
+    const usual = cachedDataVersionTag();
+    ${before}
+    console.log(...process.argv.slice(1).map((file) => compileScript(file).cachedDataRejected), cachedDataVersionTag() === usual);`;
   // V8 rejects the code in a process with other settings, as this one has
-  const { stdout } = spawnSync(process.execPath, ["--input-type=module", "-e", look, ...scripts], { encoding: "utf8" });
-  expect(stdout).toBe("false false false\n");
+  const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", look, ...scripts], { encoding: "utf8" });
+  expect(stdout + stderr).toBe(`false false false ${before === ""}\n`);
 });
 
 it.each(["mockube.cjs", "programs.cjs", "light.cjs"])("%s is ASCII, because it is read as latin1", (name) => {
