@@ -1,6 +1,7 @@
 import { compareKeys, firstSegments, prefixEnd } from "./keys.js";
 import { RESTING_LIMIT, type Resting, RestingLeaf, restingLeaves, restingOf } from "./restingleaf.js";
 import type { KeyValue } from "./store.js";
+import { UnreadKeys } from "./unreadkeys.js";
 
 /** The place of a key. It stays when the entry is replaced, so an update needs one map lookup and moves nothing. */
 interface KeySlot {
@@ -40,32 +41,58 @@ export class KeyIndex {
   #shared = NOTHING;
   /** The slots since then, which hide shared ones with the same key. */
   #slots = new Map<string, KeySlot>();
-  #leaves: Leaf[] = [];
+  #leaves: (Leaf | UnreadKeys)[] = [];
   /** The number of keys by their first two segments, because many requests are for resources without objects. */
   #populations = new Map<string, number>();
   /** How many entries were packed or woken since the last search for entries that can rest. */
   #restless = 0;
 
   /** `entries`: sorted by key, one for each. */
-  constructor(entries: readonly KeyValue[] = []) {
+  constructor(entries: readonly (KeyValue | UnreadKeys)[] = []) {
+    let run: KeyValue[] = [];
+    for (const entry of entries) {
+      if (entry instanceof UnreadKeys) {
+        this.#append(run);
+        run = [];
+        this.#leaves.push(entry);
+        this.#populate(entry.last, entry.length);
+      } else run.push(entry);
+    }
+    this.#append(run);
+  }
+
+  #append(entries: readonly KeyValue[]): void {
     for (let i = 0, next = 0; i < entries.length; i = next) {
       // the keys of a resource follow each other
       const segments = firstSegments(entries[i].key);
       for (next = i + 1; segments !== undefined && next < entries.length && entries[next].key.startsWith(segments); ) next++;
       this.#populate(entries[i].key, next - i);
     }
-    for (let i = 0; i < entries.length; i += LEAF_FILL) this.#addLeaves(entries.slice(i, i + LEAF_FILL));
+    for (const leaf of this.#leavesFor(entries)) this.#leaves.push(leaf);
   }
 
-  /** Adds entries after the last key. If all of them can rest, they get no slots. */
-  #addLeaves(entries: readonly KeyValue[]): void {
-    const resting = entries.map(restingOf);
-    if (resting.every((one) => one !== undefined)) this.#leaves.push(...restingLeaves(resting));
-    else this.#leaves.push(entries.map((entry) => this.#noted(entry)));
+  /** Neighbours that can all rest get no slots. */
+  *#leavesFor(entries: readonly KeyValue[]): Iterable<Leaf> {
+    for (let i = 0; i < entries.length; i += LEAF_FILL) {
+      const some = entries.slice(i, i + LEAF_FILL);
+      const resting = some.map(restingOf);
+      if (resting.every((one) => one !== undefined)) yield* restingLeaves(resting);
+      else yield some.map((entry) => this.#noted(entry));
+    }
+  }
+
+  /** The leaf at this place; undefined after the last one. Unread keys are read now, and can become several leaves. */
+  #leafAt(at: number): Leaf | undefined {
+    const leaf = this.#leaves[at];
+    if (!(leaf instanceof UnreadKeys)) return leaf;
+    this.#leaves.splice(at, 1, ...this.#leavesFor(leaf.read()));
+    return this.#leafAt(at);
   }
 
   /** An independent copy. */
   fork(): KeyIndex {
+    // the copy does not have the file
+    for (let at = 0; this.#leafAt(at); ) at++;
     if (this.#slots.size > this.#shared.size * NOTED_PART) {
       this.#unite();
       this.#shared = this.#slots;
@@ -94,7 +121,11 @@ export class KeyIndex {
       return;
     }
     // A key after the last leaf is added to that leaf.
-    const at = Math.min(this.#leafOf(key), Math.max(0, this.#leaves.length - 1));
+    let at = this.#leafOf(key);
+    if (at > 0 && at === this.#leaves.length) {
+      this.#leafAt(at - 1);
+      at = this.#leaves.length - 1;
+    }
     const leaf = this.#wake(at);
     const slot = this.#find(key);
     const added = this.#noted(entry);
@@ -116,7 +147,7 @@ export class KeyIndex {
     else this.#slots.delete(key);
     this.#populate(key, -1);
     const at = this.#leafOf(key);
-    const leaf = this.#leaves[at];
+    const leaf = this.#leaves[at] as Leaf;
     if (leaf.length === 1) this.#leaves.splice(at, 1);
     else this.#leaves[at] = leaf instanceof RestingLeaf ? leaf.without(key) : leaf.toSpliced(offsetOf(leaf, key), 1);
   }
@@ -124,7 +155,7 @@ export class KeyIndex {
   /** Entries that have slots, sorted by key. */
   awake(): KeyValue[] {
     const entries: KeyValue[] = [];
-    for (const leaf of this.#leaves) if (!(leaf instanceof RestingLeaf)) for (const { entry } of leaf) entries.push(entry as KeyValue);
+    for (const leaf of this.#leaves) if (hasSlots(leaf)) for (const { entry } of leaf) entries.push(entry as KeyValue);
     return entries;
   }
 
@@ -138,7 +169,7 @@ export class KeyIndex {
     this.#restless = 0;
     // a slot in the shared map would hide the resting entry
     this.#unite();
-    const leaves: Leaf[] = [];
+    const leaves: (Leaf | UnreadKeys)[] = [];
     let resting: Resting[] = [];
     const putAway = (): void => {
       for (const leaf of restingLeaves(resting)) leaves.push(leaf);
@@ -146,9 +177,9 @@ export class KeyIndex {
       resting = [];
     };
     for (const leaf of this.#leaves) {
-      if (leaf instanceof RestingLeaf) {
+      if (!hasSlots(leaf)) {
         // small leaves can be merged
-        if (leaf.length <= RESTING_LIMIT / 2) resting.push(...leaf.resting());
+        if (leaf instanceof RestingLeaf && leaf.length <= RESTING_LIMIT / 2) resting.push(...leaf.resting());
         else {
           putAway();
           leaves.push(leaf);
@@ -178,13 +209,14 @@ export class KeyIndex {
 
   /** At most `limit` entries under `prefix` with keys from `from` on, and the number of those that follow. */
   list(prefix: string, from?: string, limit = Number.POSITIVE_INFINITY): { entries: KeyValue[]; remaining: number } {
-    if (this.#isEmpty(prefix)) return { entries: [], remaining: 0 };
-    const start = this.#position(from !== undefined && compareKeys(from, prefix) > 0 ? from : prefix);
+    const first = from !== undefined && compareKeys(from, prefix) > 0 ? from : prefix;
+    if (this.#isEmpty(prefix) || !first.startsWith(prefix)) return { entries: [], remaining: 0 };
+    const start = this.#position(first);
     const total = this.#distance(start, this.#endNear(start, prefix));
     const wanted = Math.min(limit, total);
     const entries: KeyValue[] = [];
     for (let { leaf, offset } = start; entries.length < wanted; leaf++, offset = 0) {
-      const slots = this.#leaves[leaf];
+      const slots = this.#leafAt(leaf) as Leaf;
       const stop = Math.min(slots.length, offset + wanted - entries.length);
       if (slots instanceof RestingLeaf) entries.push(...slots.slice(offset, stop));
       else for (let i = offset; i < stop; i++) entries.push(slots[i].entry as KeyValue);
@@ -199,13 +231,14 @@ export class KeyIndex {
   /** The leaf for this key, if it is one of resting entries. */
   #resting(key: string): RestingLeaf | undefined {
     if (this.#isEmpty(key)) return undefined;
-    const leaf = this.#leaves[this.#leafOf(key)];
+    const at = this.#leafOf(key);
+    const leaf = this.#leaves[at];
     return leaf instanceof RestingLeaf ? leaf : undefined;
   }
 
   /** Gives slots to the entries of a resting leaf. */
   #wake(at: number): readonly KeySlot[] {
-    const leaf = this.#leaves[at] ?? [];
+    const leaf = this.#leafAt(at) ?? [];
     if (!(leaf instanceof RestingLeaf)) return leaf;
     this.#restless += leaf.length;
     const slots = leaf.slice().map((entry) => this.#noted(entry));
@@ -263,7 +296,7 @@ export class KeyIndex {
 
   /** The end of a prefix whose keys begin at `start`. Usually there are few keys, and comparing them is faster than a search. */
   #endNear(start: Position, prefix: string): Position {
-    const leaf = this.#leaves[start.leaf];
+    const leaf = this.#leafAt(start.leaf);
     if (leaf === undefined) return start;
     if (leaf instanceof RestingLeaf) return this.#end(prefix);
     for (let offset = start.offset, last = Math.min(leaf.length, offset + NEAR); offset < last; offset++)
@@ -274,7 +307,7 @@ export class KeyIndex {
   /** The position of the first key that is not below `key`. */
   #position(key: string): Position {
     const leaf = this.#leafOf(key);
-    return { leaf, offset: leaf < this.#leaves.length ? offsetOf(this.#leaves[leaf], key) : 0 };
+    return { leaf, offset: leaf < this.#leaves.length ? offsetOf(this.#leaves[leaf] as Leaf, key) : 0 };
   }
 
   #distance(from: Position, to: Position): number {
@@ -284,19 +317,23 @@ export class KeyIndex {
     return Math.max(0, keys);
   }
 
-  /** The first leaf whose last key is not below `key`; the number of leaves if there is none. */
+  /** The first leaf whose last key is not below `key`, which is read; the number of leaves if there is none. */
   #leafOf(key: string): number {
     let low = 0;
     let high = this.#leaves.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       const leaf = this.#leaves[middle];
-      if (compareKeys(leaf instanceof RestingLeaf ? leaf.last : leaf[leaf.length - 1].key, key) < 0) low = middle + 1;
+      if (compareKeys(hasSlots(leaf) ? leaf[leaf.length - 1].key : leaf.last, key) < 0) low = middle + 1;
       else high = middle;
     }
-    return low;
+    if (!(this.#leaves[low] instanceof UnreadKeys)) return low;
+    this.#leafAt(low);
+    return this.#leafOf(key);
   }
 }
+
+const hasSlots = (leaf: Leaf | UnreadKeys): leaf is readonly KeySlot[] => Array.isArray(leaf);
 
 interface Position {
   readonly leaf: number;

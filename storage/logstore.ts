@@ -137,7 +137,9 @@ export class LogStore implements OpenedStore {
 
   fork(): Store {
     this.#checkOpen();
-    const fork = new LogStore(this.#log.fork(), this.#options, this.#keys.fork());
+    // first the keys, so that the log knows all entries whose bytes it has to read
+    const keys = this.#keys.fork();
+    const fork = new LogStore(this.#log.fork(), this.#options, keys);
     this.#shared = this.#revision;
     fork.#shared = this.#revision;
     return fork;

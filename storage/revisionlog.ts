@@ -1,11 +1,12 @@
 import type { Reserve } from "./reserve.js";
 import type { KeyValue, StoreEvent } from "./store.js";
+import type { UnreadKeys } from "./unreadkeys.js";
 
 /** What the log contains when it is opened. */
 export interface LogState {
   readonly revision: number;
   /** The live entries, sorted by key. */
-  readonly entries: KeyValue[];
+  readonly entries: readonly (KeyValue | UnreadKeys)[];
 }
 
 /** The live state, which is already in memory. */

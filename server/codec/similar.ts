@@ -2,24 +2,38 @@
  * Reads JSON texts that are much alike, such as the pods of one Deployment. A part that has the same bytes as in the text before is not read again: both values
  * share it. For pods, this takes half of the time of JSON.parse, and less than a third of the memory. The values must not be modified.
  */
-import { define } from "../../apimachinery/exact.js";
+import { type ObjectMaker, makerOf, objectOf } from "./shapes.js";
 
-/** A value with the number of its bytes. */
-interface Part {
-  readonly value: unknown;
-  readonly length: number;
-  /** The items of a list; the keys and values of an object in turns. One byte separates each from the next. */
-  readonly parts: readonly Part[];
+/** A value of the last text. It is overwritten by the value at the same place of the next one. */
+class Part {
+  value: unknown;
+  /** The number of its bytes. */
+  length = 0;
+  /** The first of them. */
+  first = 0;
+  /** Of an object: its keys, and the number of bytes of each with its colon. */
+  readonly keys: string[] = [];
+  readonly keyLengths: number[] = [];
+  /** The members of an object, or the items of a list, and their values. One byte separates each from the next. */
+  readonly parts: Part[] = [];
+  readonly values: unknown[] = [];
+  /** How many objects in a row had these keys. */
+  repeats = 0;
+  make: ObjectMaker | undefined;
 }
 
+/** From this many objects with the same keys on, it is worth making a function for them. */
+const OFTEN = 16;
+/** The number of strings that are remembered. */
+const RECENT = 251;
+
 const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [...'"\\,:[]{}'].map((sign) => sign.charCodeAt(0));
-const NO_PARTS: readonly Part[] = [];
 
 const wordsOf = ({ buffer, byteOffset, length }: Buffer): DataView => new DataView(buffer, byteOffset, length);
 
 export class SimilarTexts {
   #before: Buffer = Buffer.alloc(0);
-  #whole: Part | undefined;
+  #whole = new Part();
   #bytes: Buffer = this.#before;
   #at = 0;
   /** The same two texts, to compare several bytes at a time. */
@@ -28,6 +42,7 @@ export class SimilarTexts {
   /** Up to the place `#sameUntil`, the bytes are those of the text before, where they stand `#shift` places later. */
   #shift = 0;
   #sameUntil = -1;
+  readonly #recent = new Array<string>(RECENT).fill("");
 
   /** The same result as that of JSON.parse, and the same errors. */
   parse(bytes: Buffer): unknown {
@@ -36,27 +51,88 @@ export class SimilarTexts {
     this.#at = 0;
     this.#sameUntil = -1;
     try {
-      const whole = this.#value(this.#whole, 0);
+      this.#value(this.#whole, 0);
       this.#expect(undefined);
       this.#before = bytes;
       this.#wordsBefore = this.#words;
-      this.#whole = whole;
-      return whole.value;
+      return this.#whole.value;
     } catch {
-      // white space, a key that stands twice, nesting that is too deep for this reader, or no JSON
+      this.#whole = new Part();
+      // white space, nesting that is too deep for this reader, or no JSON
       return JSON.parse(bytes.toString());
     }
   }
 
-  /** Reads the next value, which is new. `like`: the part at the same place in the text before, where it begins at `from`. */
-  #value(like: Part | undefined, from: number): Part {
-    const first = this.#bytes[this.#at];
-    if (first !== OPEN_OBJECT && first !== OPEN_LIST) return this.#scalar();
+  /** Reads the next value, which is new, into the part at the same place of the text before, where that begins at `from`. */
+  #value(part: Part, from: number): void {
     const start = this.#at;
-    const known = like !== undefined && this.#before[from] === first ? like.parts : NO_PARTS;
-    const parts = this.#parts(first === OPEN_OBJECT, known, from + 1);
-    const value = first === OPEN_LIST ? parts.map((part) => part.value) : objectOf(parts, known, like?.value);
-    return { value, length: this.#at - start, parts };
+    const first = this.#bytes[start];
+    if (first !== part.first) {
+      part.first = first;
+      part.repeats = 0;
+      shorten(part, 0);
+    }
+    if (first === OPEN_OBJECT) part.value = this.#object(part, from + 1);
+    else if (first === OPEN_LIST) part.value = this.#list(part, from + 1);
+    else part.value = this.#scalar();
+    part.length = this.#at - start;
+  }
+
+  #list(list: Part, start: number): unknown[] {
+    let count = 0;
+    this.#at++;
+    for (let from = start; this.#bytes[this.#at] !== CLOSE_LIST; count++) {
+      if (count > 0) this.#expect(COMMA);
+      from = this.#member(list, count, from);
+    }
+    this.#at++;
+    if (count < list.parts.length) shorten(list, count);
+    return list.values.slice();
+  }
+
+  #object(object: Part, start: number): object {
+    const { keys, keyLengths, parts, values } = object;
+    const known = parts.length;
+    let isAlike = true;
+    let count = 0;
+    this.#at++;
+    for (let from = start; this.#bytes[this.#at] !== CLOSE_OBJECT; count++) {
+      if (count > 0) this.#expect(COMMA);
+      const keyLength = count < known ? keyLengths[count] : 0;
+      if (count < known && this.#repeats(from, keyLength - 1)) this.#at += keyLength;
+      else {
+        isAlike = false;
+        this.#key(object, count);
+      }
+      from = this.#member(object, count, from + keyLength);
+    }
+    this.#at++;
+    if (count < known) shorten(object, count);
+    object.repeats = isAlike && count === known ? object.repeats + 1 : 0;
+    if (object.repeats === 0) object.make = undefined;
+    else if (object.repeats === OFTEN) object.make = makerOf(keys);
+    return object.make ? object.make(values) : objectOf(keys, values);
+  }
+
+  #key({ keys, keyLengths }: Part, index: number): void {
+    const start = this.#at;
+    if (this.#bytes[start] !== QUOTE) throw new SyntaxError("no key");
+    keys[index] = this.#scalar() as string;
+    this.#expect(COLON);
+    keyLengths[index] = this.#at - start;
+  }
+
+  /** Reads a member or an item. Returns where the next one begins in the text before. */
+  #member({ parts, values }: Part, index: number, from: number): number {
+    if (index === parts.length) parts.push(new Part());
+    const part = parts[index];
+    const { length } = part;
+    if (length > 0 && this.#repeats(from, length)) this.#at += length;
+    else {
+      this.#value(part, from);
+      values[index] = part.value;
+    }
+    return from + length + 1;
   }
 
   /** Whether the next bytes are those at `from` in the text before. The byte after them counts, too, because a number can go on. */
@@ -78,41 +154,33 @@ export class SimilarTexts {
     this.#sameUntil = i;
   }
 
-  #parts(isObject: boolean, known: readonly Part[], start: number): Part[] {
-    const close = isObject ? CLOSE_OBJECT : CLOSE_LIST;
-    const parts = known.slice();
-    let count = 0;
-    this.#at++;
-    for (let from = start; this.#bytes[this.#at] !== close || (isObject && count % 2 === 1); count++) {
-      const isKey = isObject && count % 2 === 0;
-      if (count > 0) this.#expect(isObject && !isKey ? COLON : COMMA);
-      const like = count < known.length ? known[count] : undefined;
-      if (like !== undefined && this.#repeats(from, like.length)) this.#at += like.length;
-      else if (isKey && this.#bytes[this.#at] !== QUOTE) throw new SyntaxError("no key");
-      else parts[count] = this.#value(like, from);
-      if (like !== undefined) from += like.length + 1;
-    }
-    this.#at++;
-    if (count < parts.length) parts.length = count;
-    return parts;
-  }
-
-  #scalar(): Part {
+  #scalar(): unknown {
     const bytes = this.#bytes;
     const start = this.#at;
     let end = start + 1;
-    let isPlain = bytes[start] === QUOTE;
-    if (isPlain) {
-      for (; bytes[end] !== QUOTE; end++) {
-        if (end >= bytes.length) throw new SyntaxError("no end of the string");
-        if (bytes[end] < 0x20 || bytes[end] === BACKSLASH) isPlain = false;
-        if (bytes[end] === BACKSLASH) end++;
+    if (bytes[start] === QUOTE) {
+      let hash = 0;
+      for (let byte = bytes[end]; byte >= 0x20 && byte < 0x80 && byte !== QUOTE && byte !== BACKSLASH; byte = bytes[++end])
+        hash = (hash * 31 + byte) & 0xffffff;
+      if (bytes[end] === QUOTE) {
+        this.#at = end + 1;
+        return this.#ascii(start + 1, end, hash % RECENT);
       }
+      for (; bytes[end] !== QUOTE; end += bytes[end] === BACKSLASH ? 2 : 1) if (end >= bytes.length) throw new SyntaxError("no end of the string");
       end++;
     } else while (end < bytes.length && bytes[end] !== COMMA && bytes[end] !== CLOSE_LIST && bytes[end] !== CLOSE_OBJECT) end++;
     this.#at = end;
-    const value = isPlain ? bytes.toString(undefined, start + 1, end - 1) : JSON.parse(bytes.toString(undefined, start, end));
-    return { value, length: end - start, parts: NO_PARTS };
+    return JSON.parse(bytes.toString(undefined, start, end));
+  }
+
+  /** Times, addresses and names of volumes stand several times in a pod. Each is made once. */
+  #ascii(start: number, end: number, slot: number): string {
+    const bytes = this.#bytes;
+    const known = this.#recent[slot];
+    let same = 0;
+    if (known.length === end - start) while (same < known.length && known.charCodeAt(same) === bytes[start + same]) same++;
+    if (same !== known.length || same !== end - start) this.#recent[slot] = bytes.toString("latin1", start, end);
+    return this.#recent[slot];
   }
 
   #expect(byte: number | undefined): void {
@@ -120,15 +188,6 @@ export class SimilarTexts {
   }
 }
 
-/**
- * An object with the keys of the one before is made as its copy, which V8 does faster, and keeps smaller. Throws if a key stands twice, because a copy would not
- * know which value counts.
- */
-function objectOf(parts: readonly Part[], known: readonly Part[], before: unknown): Record<string, unknown> {
-  let isCopy = parts.length > 0 && parts.length === known.length;
-  for (let i = 0; isCopy && i < parts.length; i += 2) isCopy = parts[i] === known[i];
-  const object: Record<string, unknown> = isCopy ? { ...(before as object) } : {};
-  for (let i = 0; i < parts.length; i += 2) if (!isCopy || parts[i + 1] !== known[i + 1]) define(object, parts[i].value as string, parts[i + 1].value);
-  if (!isCopy && Object.keys(object).length * 2 !== parts.length) throw new SyntaxError("a key stands twice");
-  return object;
+function shorten({ keys, keyLengths, parts, values }: Part, count: number): void {
+  for (const list of [keys, keyLengths, parts, values]) if (list.length > count) list.length = count;
 }

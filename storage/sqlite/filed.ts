@@ -43,11 +43,15 @@ export class RowReader {
     const revision = revisions[place];
     const known = this.#last.get(revision);
     if (known) return known;
-    if (this.#isClosed) throw new StorageError("closed", "the store is closed");
+    this.checkOpen();
     const count = revision === this.#next ? Math.min(MOST_AHEAD, 4 * Math.max(1, this.#last.size)) : 1;
     this.#last = (count > 1 && this.#together(revisions.slice(place, place + count))) || this.#alone(revision);
     this.#next = revisions[place + count];
     return this.#last.get(revision);
+  }
+
+  checkOpen(): void {
+    if (this.#isClosed) throw new StorageError("closed", "the store is closed");
   }
 
   close(): void {

@@ -1,12 +1,16 @@
 import { StoredEntry } from "../entry.js";
-import type { Database } from "./driver.js";
+import { firstSegments, prefixEnd } from "../keys.js";
+import { UnreadKeys } from "../unreadkeys.js";
+import type { Database, SqliteStatement } from "./driver.js";
 import { FiledEntries, type RowReader } from "./filed.js";
 
 /** The number of keys that are read as one row: returning a row takes SQLite's drivers much longer than reading it. */
 const TOGETHER = 4096;
+/** Greater than every key, because SQLite sorts blobs after text. */
+export const BEYOND_ALL_KEYS = Buffer.alloc(0);
 
 export interface LiveOptions {
-  /** The prefix of entries that are hardly ever read. Their values stay in the file. */
+  /** The prefix of entries that are hardly ever read. Their values stay in the file; so do their keys, if it names one resource. */
   readonly seldomRead?: string | undefined;
   /** If there are more other entries than this, their values stay in the file, too. Default: 20,000, which take half a second to read and parse. */
   readonly readAtOnce?: number | undefined;
@@ -14,45 +18,79 @@ export interface LiveOptions {
 
 interface LiveState {
   /** Sorted by key. */
-  readonly entries: StoredEntry[];
-  /** What stays in the file. */
+  readonly entries: (StoredEntry | UnreadKeys)[];
+  /** What stays in the file. It grows when unread keys are read. */
   readonly filed: readonly FiledEntries[];
 }
 
 /** All live entries. The index of keys is enough to find them, so a start reads nothing of the history, which can be several times larger. */
 export function readLive(db: Database, reader: RowReader, { seldomRead, readAtOnce = 20_000 }: LiveOptions): LiveState {
-  const entries: StoredEntry[] = [];
-  const seldom: FiledEntries[] = [];
-  const often: FiledEntries[] = [];
-  for (const { keys, revisions } of newestRows(db)) {
-    const packs = { seldom: new FiledEntries(reader), often: new FiledEntries(reader) };
-    seldom.push(packs.seldom);
-    often.push(packs.often);
-    for (let i = 0; i < keys.length; i++) {
-      if (revisions[i] === 0) continue;
-      const isSeldom = seldomRead !== undefined && keys[i].startsWith(seldomRead);
-      const pack = isSeldom ? packs.seldom : packs.often;
-      entries.push(new StoredEntry(keys[i], revisions[i], 0, { pack, place: pack.add(revisions[i]), seldomRead: isSeldom }));
-    }
+  const keys = new LiveKeys(db, reader, seldomRead);
+  let entries: LiveState["entries"];
+  if (seldomRead === undefined || firstSegments(seldomRead) === undefined) entries = keys.read("", BEYOND_ALL_KEYS);
+  else {
+    const before: LiveState["entries"] = keys.read("", seldomRead);
+    const { unread, last } = keys.count(seldomRead);
+    entries = before.concat(unread, keys.read(last, BEYOND_ALL_KEYS));
   }
-  const needed = entries.filter((entry) => !entry.seldomRead);
-  if (needed.length > readAtOnce) return { entries, filed: [...seldom, ...often] };
-  for (const entry of needed) entry.fetch();
-  return { entries, filed: seldom };
+  const needed = entries.filter((entry): entry is StoredEntry => entry instanceof StoredEntry && !entry.seldomRead);
+  if (needed.length > readAtOnce) keys.filed.push(...keys.often);
+  else for (const entry of needed) entry.fetch();
+  return { entries, filed: keys.filed };
 }
 
-/** The keys in their order, each with the revision of its newest row; 0 if that is a tombstone. */
-function* newestRows(db: Database): Iterable<{ readonly keys: readonly string[]; readonly revisions: readonly number[] }> {
-  // With a single max(), SQLite takes the other columns from the row with the maximum.
-  const following = db
-    .prepare(
-      `SELECT json_group_array(key), json_group_array(CASE deleted WHEN 0 THEN revision ELSE 0 END)
-       FROM (SELECT key, max(revision) AS revision, deleted FROM log WHERE key > ? GROUP BY key ORDER BY key LIMIT ${TOGETHER})`,
-    )
-    .raw();
-  for (let after: string | undefined = ""; after !== undefined; ) {
-    const [keys, revisions] = (following.get(after) as string[]).map((column) => JSON.parse(column)) as [string[], number[]];
-    yield { keys, revisions };
-    after = keys[TOGETHER - 1];
+/** With a single max(), SQLite takes the other columns from the row with the maximum. */
+const newestRows = (upTo: "<" | "<="): string =>
+  `SELECT key, max(revision) AS revision, deleted FROM log WHERE key > ? AND key ${upTo} ? GROUP BY key ORDER BY key LIMIT ${TOGETHER}`;
+
+class LiveKeys {
+  /** Where the values of entries are: of those that are seldom read, and of the others. */
+  readonly filed: FiledEntries[] = [];
+  readonly often: FiledEntries[] = [];
+  readonly #following: SqliteStatement;
+
+  constructor(
+    private readonly db: Database,
+    private readonly reader: RowReader,
+    private readonly seldomRead: string | undefined,
+  ) {
+    this.#following = db
+      .prepare(`SELECT json_group_array(key), json_group_array(CASE deleted WHEN 0 THEN revision ELSE 0 END) FROM (${newestRows("<=")})`)
+      .raw();
+  }
+
+  /** The entries after one key, up to another one. */
+  read(first: string, last: string | Buffer): StoredEntry[] {
+    this.reader.checkOpen();
+    const entries: StoredEntry[] = [];
+    for (let after: string | undefined = first; after !== undefined && after !== last; ) {
+      const [keys, revisions] = (this.#following.get(after, last) as string[]).map((column) => JSON.parse(column)) as [string[], number[]];
+      const packs = { seldom: new FiledEntries(this.reader), often: new FiledEntries(this.reader) };
+      this.filed.push(packs.seldom);
+      this.often.push(packs.often);
+      for (let i = 0; i < keys.length; i++) {
+        if (revisions[i] === 0) continue;
+        const seldomRead = this.seldomRead !== undefined && keys[i].startsWith(this.seldomRead);
+        const pack = seldomRead ? packs.seldom : packs.often;
+        entries.push(new StoredEntry(keys[i], revisions[i], 0, { pack, place: pack.add(revisions[i]), seldomRead }));
+      }
+      after = keys[TOGETHER - 1];
+    }
+    return entries;
+  }
+
+  /** Counts the keys below a prefix. `last`: the greatest of them, also if it was deleted. */
+  count(prefix: string): { readonly unread: readonly UnreadKeys[]; readonly last: string } {
+    const counting = this.db.prepare(`SELECT json_quote(max(key)), sum(deleted = 0) FROM (${newestRows("<")})`).raw();
+    const unread: UnreadKeys[] = [];
+    for (let after = prefix; ; ) {
+      const [quoted, live] = counting.get(after, prefixEnd(prefix)) as [string, number];
+      // as JSON, because some drivers cut a text off at a zero byte
+      const last = JSON.parse(quoted) as string | null;
+      if (last === null) return { unread, last: after };
+      const first = after;
+      if (live > 0) unread.push(new UnreadKeys(live, last, () => this.read(first, last)));
+      after = last;
+    }
   }
 }

@@ -6,7 +6,7 @@ import { MemoryLog } from "../memory/log.js";
 import { type KeyValue, FIRST_REVISION, type StoreEvent } from "../store.js";
 import type { Database, SqliteStatement } from "./driver.js";
 import { type FiledEntries, type FiledRow, RowReader } from "./filed.js";
-import { type LiveOptions, readLive } from "./live.js";
+import { BEYOND_ALL_KEYS, type LiveOptions, readLive } from "./live.js";
 import { type OpenDatabase, translate } from "./open.js";
 import type { FileReserve } from "./reserve.js";
 import { shrink } from "./space.js";
@@ -20,8 +20,6 @@ const SWEEP_REVISIONS = 256;
 const BUSY_BYTES = 16 * 1024 * 1024;
 /** The most rows in one statement. A call takes SQLite's drivers as long as several rows. */
 const INSERTED_TOGETHER = 16;
-/** Greater than every key, because SQLite sorts blobs after text. */
-const BEYOND_ALL_KEYS = Buffer.alloc(0);
 
 /** The append-only log in an SQLite database; schema.ts describes the tables. */
 export class SqliteLog implements RevisionLog {

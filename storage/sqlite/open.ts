@@ -4,6 +4,7 @@ import { StorageError } from "../errors.js";
 import { lookAtCopy } from "./copied.js";
 import { codeOf, type Database, type SqliteDriver, driver } from "./driver.js";
 import { checkVersion, holdFile, identity, inspectFile, locked, notOurs, unwritable } from "./file.js";
+import { readAhead } from "./readahead.js";
 import { FileReserve } from "./reserve.js";
 import { APPLICATION_ID, type SqliteSchema } from "./schema.js";
 import { firstSeal, writeSeal } from "./seal.js";
@@ -23,6 +24,8 @@ export interface OpenDatabase {
 export interface OpenOptions {
   /** Each commit waits for the disk. */
   readonly fsync?: boolean;
+  /** The size in bytes from which the file is read ahead. Default: 256 MiB. */
+  readonly readAheadFrom?: number;
   /** Default: the driver of this process. */
   readonly sqlite?: SqliteDriver;
   /** Called with a notice if the file was copied, or replaced by another one, but can be used. */
@@ -61,7 +64,7 @@ export function openDatabase(name: string, schema: SqliteSchema, options: OpenOp
   }
 }
 
-function openFile(file: string, schema: SqliteSchema, open: SqliteDriver["open"], { fsync = false, onNotice }: OpenOptions): OpenDatabase {
+function openFile(file: string, schema: SqliteSchema, open: SqliteDriver["open"], { fsync = false, readAheadFrom, onNotice }: OpenOptions): OpenDatabase {
   const beside = lookBeside(file);
   const id = identity(file);
   // SQLite would wait for the disk nine times to make an empty file, where no data can be lost. The first checkpoint comes within seconds and waits for
@@ -85,6 +88,7 @@ function openFile(file: string, schema: SqliteSchema, open: SqliteDriver["open"]
     if (identity(file) !== id) throw locked(file);
     const notices = lookAtCopy(db, file, beside);
     rewriteIfHollow(db);
+    const stopReading = readAhead(file, readAheadFrom);
     const release = holdFile(file);
     const opened = db;
     const wal = new Wal(db, { file, fsync, begunWith: beside.seal?.id });
@@ -96,6 +100,7 @@ function openFile(file: string, schema: SqliteSchema, open: SqliteDriver["open"]
       close() {
         wal.close();
         opened.close();
+        stopReading();
         release();
       },
     };

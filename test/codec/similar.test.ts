@@ -43,6 +43,18 @@ describe("JSON texts that are alike", () => {
     for (const text of [...given, ...given]) expect(outcome(() => texts.parse(Buffer.from(text)))).toBe(outcome(() => JSON.parse(text)));
   });
 
+  it.each(["a", "app.kubernetes.io/name", "__proto__", "7", 'k:{"ip":"1"}', 'a":globalThis.wrong=1,"b', "a\n", "é"])(
+    "are read in the same way when the key %j comes often, and then goes",
+    (key) => {
+      const texts = new SimilarTexts();
+      const given = Array.from({ length: 40 }, (_, i) => `{${JSON.stringify(i < 38 ? key : "other")}:${i},"z":"${i % 3}","z":["${i}"]}`);
+      const read = given.map((text) => texts.parse(Buffer.from(text)));
+      expect(read.map((value) => JSON.stringify(value))).toEqual(given.map((text) => JSON.stringify(JSON.parse(text))));
+      expect(read.every((value) => Object.getPrototypeOf(value) === Object.prototype)).toBe(true);
+      expect(globalThis).not.toHaveProperty("wrong");
+    },
+  );
+
   it("are read as JSON.parse reads them after any small change", () => {
     const random = seededRandom(7);
     const below = (limit: number): number => Math.floor(random() * limit);

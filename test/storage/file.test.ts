@@ -188,6 +188,22 @@ describe("storage: one process per file", () => {
     await put(store, "/b");
   });
 
+  it("keeps its lock when it has read a large file ahead", async () => {
+    const file = folder.path("a.db");
+    await filled(file);
+    // more than a start reads
+    truncateSync(file, 200e6);
+    const bytesRead = (): number => (existsSync("/proc/self/io") ? Number(/\d+/.exec(readFileSync("/proc/self/io", "utf8"))) : Number.NaN);
+    const before = bytesRead();
+    const database = openDatabase(file, schema, { readAheadFrom: 100e6 });
+    try {
+      if (!Number.isNaN(before)) await expect.poll(() => bytesRead() - before, { timeout: 20_000 }).toBeGreaterThan(200e6);
+      expect(execFileSync(process.execPath, [other, file, "read"], { encoding: "utf8" }).trim()).toBe("SQLITE_BUSY");
+    } finally {
+      database.close();
+    }
+  });
+
   it("refuses while another process holds the file, before anything is in it", () => {
     const file = folder.path("a.db");
     edit(file, (db) => {
