@@ -72,6 +72,8 @@ export interface InformerHandler<T extends KubeObject> {
   add?(object: T): void;
   update?(object: T, old: T): void;
   delete?(object: T): void;
+  /** `add` only puts keys into queues. So a large cluster that starts again can call it later for the objects that have not changed, and after `update`. */
+  readonly canWait?: true;
 }
 
 /**
@@ -82,7 +84,7 @@ export interface Informer<T extends KubeObject = KubeObject> {
   get(namespace: string, name: string): T | undefined;
   /** The objects of a namespace, or of all with "" or undefined, sorted by key. */
   list(namespace?: string): readonly T[];
-  /** Adds an index, once for each name; an object may have several keys. */
+  /** Adds an index, once for each name; an object may have several keys. It is filled at its first use, so `keys` must depend on the object alone. */
   addIndex(name: string, keys: (object: T) => readonly string[]): void;
   byIndex(name: string, key: string): readonly T[];
   /**
@@ -98,7 +100,5 @@ export const CHANGES_ONLY: readonly string[] = [];
 export interface Informers {
   /** The shared informer of a resource, which is filled at the first call. */
   informer<T extends KubeObject = KubeObject>(ref: ResourceRef): Informer<T>;
-  /** Whether a new handler is just being told of an object that has not changed since the cluster started. Absent where the informers cannot tell. */
-  isRepeating?(): boolean;
   stop(): void;
 }

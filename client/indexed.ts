@@ -37,6 +37,8 @@ export interface InformerChange {
 /** What all informers have in common: indexes and handlers. */
 export abstract class IndexedInformer implements Informer {
   protected readonly handlers = new Set<InformerHandler<KubeObject>>();
+  readonly #keysOf = new Map<string, (object: KubeObject) => readonly string[]>();
+  /** Those that were used: most clusters never ask most of them. */
   readonly #indexes = new Map<string, InformerIndex>();
 
   abstract get(namespace: string, name: string): KubeObject | undefined;
@@ -47,16 +49,21 @@ export abstract class IndexedInformer implements Informer {
   protected abstract entries(): Iterable<readonly [key: string, object: KubeObject]>;
 
   addIndex(name: string, keys: (object: KubeObject) => readonly string[]): void {
-    if (this.#indexes.has(name)) return;
-    const index = new InformerIndex(keys);
-    this.#indexes.set(name, index);
-    for (const [key, object] of this.entries()) index.change(key, undefined, object);
+    if (!this.#keysOf.has(name)) this.#keysOf.set(name, keys);
   }
 
   byIndex(name: string, key: string): readonly KubeObject[] {
-    const index = this.#indexes.get(name);
-    if (!index) throw new Error(`informer of ${this.resource} has no index ${name}`);
-    return [...(index.byKey.get(key)?.values() ?? [])];
+    const bucket = (this.#indexes.get(name) ?? this.#fill(name)).byKey.get(key);
+    return bucket ? [...bucket.values()] : [];
+  }
+
+  #fill(name: string): InformerIndex {
+    const keys = this.#keysOf.get(name);
+    if (!keys) throw new Error(`informer of ${this.resource} has no index ${name}`);
+    const index = new InformerIndex(keys);
+    for (const [key, object] of this.entries()) index.change(key, undefined, object);
+    this.#indexes.set(name, index);
+    return index;
   }
 
   /** Updates the indexes for all changes first, so that handlers see a consistent state. */

@@ -7,14 +7,14 @@ import type { Services } from "../server/pipeline/types.js";
 import type { KeyValue, StoreEvent, Watcher } from "../storage/store.js";
 import type { Informer, InformerHandler, Informers, ResourceRef } from "./client.js";
 import { IndexedInformer } from "./indexed.js";
+import type { OldObjects } from "./oldobjects.js";
 
 /**
  * Informers that read the store directly. They get events in the turn of the commit, so they are never behind a write that their user has awaited. They use the
- * parsed objects of the store's entries, which takes no extra memory. When a kind is removed, so is its informer.
+ * parsed objects of the store's entries, which takes no extra memory. When a kind is removed, so is its informer. `old`: only in a large cluster that starts again.
  */
-export function createInformers(services: Services): Informers {
+export function createInformers(services: Services, old?: OldObjects): Informers {
   const made = new Map<string, StoreInformer>();
-  const repeating: Repeating = { upTo: services.store.revision, isOn: false };
   const unfollow = services.kinds.follow(({ added, removed }) => {
     for (const kind of removed) {
       const id = idOf(kind);
@@ -34,12 +34,11 @@ export function createInformers(services: Services): Informers {
         // a controller can follow a kind that the cluster's version of Kubernetes does not serve yet: no object ever comes
         const kind = services.kinds.find(ref.group, ref.version, ref.resource) ?? KINDS.find((one) => idOf(one) === id && !serves(services.kinds.release, one));
         if (!kind) throw new Error(`no informer for ${id}: not served`);
-        informer = new StoreInformer(services, kind, repeating);
+        informer = new StoreInformer(services, kind, old);
         made.set(id, informer);
       }
       return informer as unknown as Informer<T>;
     },
-    isRepeating: () => repeating.isOn,
     stop() {
       unfollow();
       for (const informer of made.values()) informer.stop();
@@ -67,20 +66,13 @@ function mentions(entry: KeyValue, texts: readonly string[] | undefined): boolea
 
 const idOf = (ref: ResourceRef): string => `${ref.group}/${ref.version}/${ref.resource}`;
 
-/** See `Informers.isRepeating`. */
-interface Repeating {
-  /** The revision at the start. */
-  readonly upTo: number;
-  isOn: boolean;
-}
-
 class StoreInformer extends IndexedInformer {
   private readonly watcher: Watcher;
 
   constructor(
     private readonly services: Services,
     private kind: Kind,
-    private readonly repeating: Repeating,
+    private readonly old: OldObjects | undefined,
   ) {
     super();
     this.watcher = services.store.watch({ prefix: storagePrefix(kind), after: services.store.revision, onEvents: (events) => this.take(events) });
@@ -111,15 +103,12 @@ class StoreInformer extends IndexedInformer {
   }
 
   private tellExisting(handler: InformerHandler<KubeObject>, mentioning: readonly string[] | undefined): void {
-    const { repeating } = this;
-    try {
-      for (const entry of this.services.store.list(storagePrefix(this.kind)).entries) {
-        repeating.isOn = entry.revision <= repeating.upTo;
-        if (mentions(entry, mentioning)) handler.add?.(shown(entry, this.kind));
-      }
-    } finally {
-      repeating.isOn = false;
-    }
+    const prefix = storagePrefix(this.kind);
+    const tell = (entry: KeyValue): void => {
+      if (this.handlers.has(handler) && mentions(entry, mentioning)) handler.add?.(shown(entry, this.kind));
+    };
+    if (this.old) this.old.tellExisting(prefix, tell, handler.canWait === true);
+    else for (const entry of this.services.store.list(prefix).entries) tell(entry);
   }
 
   /** Uses a changed definition of the kind from now on. */

@@ -37,6 +37,7 @@ import { refusedPorts } from "./listening.js";
 import { reader } from "./metrics.js";
 import type { InnerDoor } from "./network.js";
 import { lateLeases } from "./lateleases.js";
+import type { LateStart } from "./latestart.js";
 import { createPods, type Pods } from "./pods.js";
 import { type Random, seededRandom, uuidFrom } from "./random.js";
 import { type Requests, recordedSettings, recordRequests } from "./recorded.js";
@@ -62,8 +63,8 @@ interface ControlPlaneState {
   readonly seed: number;
   /** Starts the components that act on objects, if they have not started; resolves when they have. */
   wake?(): Promise<void>;
-  /** The components start late because the cluster is large. Such a cluster may never be idle. */
-  readonly isLate?: boolean;
+  /** Only if the components start late because the cluster is large. Such a cluster may never be idle. */
+  readonly late?: Pick<LateStart, "old" | "acts"> | undefined;
   /** Resolves when a new server is ready; Events wait for that. */
   readonly begun?: Promise<void>;
   readonly audit?: Trail;
@@ -183,7 +184,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
     late: lateLeases(heartbeats),
     clock,
     eventClock: isSkipping(clock) ? systemClock : clock,
-    started: own.isLate ? wake() : undefined,
+    sortsEventsAfter: own.late && wake(),
     random,
     uid: () => uuidFrom(random),
     authenticator: authenticatorOf(common, own, tokens, dated.now),
@@ -217,7 +218,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
   const silent = createClient(services, SELF, AGENT);
   const client: Client = auditedClient(faultyClient(silent, faults.requests, SELF, AGENT), audience, SELF, AGENT);
   const recorded = recordedSettings(options.requests);
-  const informers = createInformers(services);
+  const informers = createInformers(services, own.late?.old);
   undo.add(() => informers.stop());
   const journal = createJournal(clock);
   const why = whyOf({
@@ -268,7 +269,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
     context: createContext({
       ...{ client, informers, clock, log, random, activity, heartbeats, journal, goesOn: own.wake !== undefined, begun: own.begun },
       isBehind: () => store.isBehind === true,
-      isOldWork: own.isLate ? informers.isRepeating : undefined,
+      isOldWork: own.late?.old.isOldWork,
       longestRetryMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
     }),
     time,
@@ -296,11 +297,15 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
 
 /** Starts the components that act on objects: those of the API server itself, the controllers and the kubelets. */
 export function startComponents(plane: ControlPlane): void {
-  for (const start of componentStarts(plane)) start();
+  for (const { start } of componentStarts(plane)) start();
+}
+
+interface ComponentStart extends Pick<Controller, "readsAll"> {
+  start(): void;
 }
 
 /** The same as steps, one for each component. */
-export function* componentStarts(plane: ControlPlane): Iterable<() => void> {
+export function* componentStarts(plane: ControlPlane): Iterable<ComponentStart> {
   const { common, server, tokens, volumesDir, pods, context, faults } = plane;
   const acting = createUndo();
   plane.acting = acting;
@@ -309,7 +314,7 @@ export function* componentStarts(plane: ControlPlane): Iterable<() => void> {
   const dated = datedBy(context.clock);
   const running: RunningController[] = [];
   acting.add(() => running.reverse().map((r) => r.stop()));
-  const startOf = (component: Controller) => (): void => void running.push(component.start(context));
+  const startOf = (component: Controller): ComponentStart => ({ readsAll: component.readsAll, start: () => void running.push(component.start(context)) });
   yield* apiServerControllers(ranges, server.aggregator).map(startOf);
   if (!runs("external-addresses")) return;
   const components = controllersOf({
@@ -345,6 +350,7 @@ export async function startNames(plane: ControlPlane, port: number, undo: Shutdo
     log,
     random: seededRandom(plane.seed ^ DNS_SEED),
     faults: plane.faults.names,
+    readsAfter: plane.late && plane.wake?.(),
   });
   undo.add(() => dns.stop());
   plane.dns = dns;

@@ -1,7 +1,8 @@
 /**
- * A large cluster that starts again answers before its controllers and kubelets run, as kube-apiserver does. They have to look at every object first, which
- * takes many seconds. Clients are served meanwhile.
+ * A large cluster that starts again answers before its controllers and kubelets run, as kube-apiserver does. These start when all pods and nodes are read, and
+ * take new work first. Then they look at all other objects, which takes many seconds. Clients are served meanwhile.
  */
+import { OldObjects } from "../client/oldobjects.js";
 import { type Kind, storagePrefix } from "../kinds/kind.js";
 import { forEachInShares, inLaterTurn } from "../server/laterturn.js";
 import { objectOf } from "../server/pipeline/objects.js";
@@ -11,51 +12,83 @@ import type { ShutdownStack } from "./undo.js";
 
 /** Up to this many pods, a start takes a few seconds, and waits until the controllers have looked at all. */
 const MANY_PODS = 10_000;
+/** Scheduler and kubelets must know all of these before they act. */
+const READ_FIRST: readonly string[] = ["pods", "nodes"];
 /** Controllers read all objects of these resources, and some look them up by name. In the order of their keys, they are read several times faster. */
-const READ_BY_CONTROLLERS: ReadonlySet<string> = new Set([
-  ...["pods", "nodes", "services", "endpoints", "endpointslices", "deployments", "replicasets", "statefulsets"],
+const READ_LATER: readonly string[] = [
+  ...["services", "endpoints", "endpointslices", "deployments", "replicasets", "statefulsets"],
   ...["persistentvolumes", "persistentvolumeclaims", "volumeattachments", "csinodes"],
-]);
+];
+/** How long the look at old objects waits at most until new work is done, in milliseconds. */
+const PATIENCE_MS = 3000;
 
 export const isLargeCluster = (store: Pick<Store, "count">): boolean => store.count("/registry/pods/") > MANY_PODS;
 
 export interface LateStart {
+  readonly old: OldObjects;
   /** Starts the components, one after the other, in later turns of the event loop. */
   start(plane: ControlPlane): void;
-  /** Resolves when all components run, or when the cluster stops before. */
+  /** Resolves when the components take new work, or when the cluster stops before. */
+  acts(): Promise<void>;
+  /** Resolves when all components run and were told of all objects, or when the cluster stops before. */
   started(): Promise<void>;
 }
 
-/** `ready`: resolves when the cluster has said that it is ready. */
-export function createLateStart(ready: Promise<void>, undo: ShutdownStack): LateStart {
-  let isStopped = false;
-  let finish = (): void => {};
-  const finished = new Promise<void>((resolve) => {
-    finish = resolve;
+function signal(): { readonly given: Promise<void>; give(): void } {
+  let give = (): void => {};
+  const given = new Promise<void>((resolve) => {
+    give = resolve;
   });
+  return { given, give };
+}
 
-  function* reads({ store, server }: ControlPlane): Iterable<() => unknown> {
-    const isRead = (kind: Kind): boolean => kind.schema.builtIn && READ_BY_CONTROLLERS.has(kind.resource);
-    for (const kind of server.services.kinds.stored.filter(isRead))
-      for (const entry of store.list(storagePrefix(kind)).entries) {
-        if (isStopped) return;
-        yield () => objectOf(entry, kind);
-      }
+function* reads({ store, server }: ControlPlane, resources: readonly string[]): Iterable<unknown> {
+  const isRead = (kind: Kind): boolean => kind.schema.builtIn && resources.includes(kind.resource);
+  for (const kind of server.services.kinds.stored.filter(isRead)) for (const entry of store.list(storagePrefix(kind)).entries) yield objectOf(entry, kind);
+}
+
+/** `ready`: resolves when the cluster has said that it is ready. */
+export function createLateStart(store: Store, ready: Promise<void>, undo: ShutdownStack): LateStart {
+  const old = new OldObjects(store);
+  const [acting, finished] = [signal(), signal()];
+  let isStopped = false;
+  const finish = (): void => {
+    acting.give();
+    finished.give();
+  };
+
+  function* untilStopped(steps: Iterable<unknown>): Iterable<void> {
+    const iterator = steps[Symbol.iterator]();
+    while (!isStopped && !iterator.next().done) yield;
   }
+  const inShares = (steps: Iterable<unknown>): Promise<void> => forEachInShares(untilStopped(steps), () => {});
 
-  async function run(plane: ControlPlane): Promise<void> {
-    await forEachInShares(reads(plane), (read) => void read());
-    if (isStopped) return;
-    for (const start of componentStarts(plane)) {
+  async function startEach(components: readonly { start(): void }[]): Promise<void> {
+    for (const component of components) {
       await new Promise<void>(inLaterTurn);
-      if (isStopped) return;
-      start();
+      if (!isStopped) component.start();
     }
   }
 
+  async function run(plane: ControlPlane): Promise<void> {
+    await inShares(reads(plane, READ_FIRST));
+    if (isStopped) return;
+    const components = [...componentStarts(plane)];
+    await startEach(components.filter(({ readsAll }) => !readsAll));
+    acting.give();
+    if (isStopped) return;
+    await new Promise<void>((resolve) => plane.context.activity.defer(resolve, PATIENCE_MS));
+    await inShares(reads(plane, READ_LATER));
+    await startEach(components.filter(({ readsAll }) => readsAll));
+    await inShares(old.tellRest());
+  }
+
   return {
-    started: () => finished,
+    old,
+    acts: () => acting.given,
+    started: () => finished.given,
     start(plane) {
+      old.mark();
       undo.add(() => {
         isStopped = true;
         finish();

@@ -75,13 +75,13 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
       beginEvents = resolve;
     });
     // an import waits for controllers: for definitions to be established, and for the accounts of new namespaces
-    const late = isLargeCluster(store) && brought.found.length === 0 ? createLateStart(begun, undo) : undefined;
+    const late = isLargeCluster(store) && brought.found.length === 0 ? createLateStart(store, begun, undo) : undefined;
     const plane = createControlPlane(
       common,
       {
         begun,
         wake: late?.started,
-        isLate: late !== undefined,
+        late,
         store,
         clock,
         onMoved: kept?.write,

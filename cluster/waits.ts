@@ -10,7 +10,8 @@ const LOOK_MS = 50;
 interface LateComponents {
   /** Resolves when they have started. Absent: they ran before any client came. */
   wake?(): Promise<void>;
-  readonly isLate?: boolean;
+  /** Only in a large cluster. `acts` resolves when they take new work, which is sooner. */
+  readonly late?: { acts(): Promise<void> } | undefined;
 }
 
 interface Waits {
@@ -23,21 +24,21 @@ interface Waits {
 const pause = (ms: number): Promise<void> => new Promise((resolve) => systemClock.setTimeout(resolve, ms));
 
 /** `isKnown`: whether its kubelet has looked at a pod. */
-export function createWaits({ wake, isLate }: LateComponents, activity: Activity, isKnown: (uid: string) => boolean): Waits {
+export function createWaits({ wake, late }: LateComponents, activity: Activity, isKnown: (uid: string) => boolean): Waits {
   if (!wake) return { awake: async () => {}, calm: async () => {} };
   let rested: Promise<void> | undefined;
   let isCalm = false;
 
   const calm = async (): Promise<void> => {
     if (isCalm) return;
-    await Promise.race([wake(), pause(PATIENCE_MS)]);
+    await Promise.race([late ? late.acts() : wake(), pause(PATIENCE_MS)]);
     await new Promise<void>((resolve) => activity.defer(resolve, PATIENCE_MS));
     isCalm = true;
   };
   const awakeInLarge = async (uid?: string): Promise<void> => {
-    await wake();
-    if (uid === undefined) return calm();
+    if (uid === undefined) return wake().then(calm);
+    await late?.acts();
     while (activity.busy && !isKnown(uid)) await pause(LOOK_MS);
   };
-  return { calm, awake: isLate ? awakeInLarge : () => (rested ??= wake().then(() => activity.idle())) };
+  return { calm, awake: late ? awakeInLarge : () => (rested ??= wake().then(() => activity.idle())) };
 }

@@ -8,13 +8,15 @@ const COREFILE = { namespace: "kube-system", name: "coredns", key: "Corefile" };
 
 /** Updates that run until they are stopped. */
 interface ZoneFeed {
+  /** Reads the cluster's objects, unless that is done. */
+  begin(): void;
   /** Also follows pods from now on. */
   pods(): void;
   stop(): void;
 }
 
 /**
- * Updates the zone when the cluster changes. Informers call this in the turn of the commit, so a client that has awaited a write gets answers from the new
+ * Updates the zone when the cluster changes, from `begin` on. Informers call this in the turn of the commit, so a client that has awaited a write gets answers from the new
  * state.
  */
 export function followCluster(zone: ClusterZone, informers: Informers): ZoneFeed {
@@ -23,18 +25,23 @@ export function followCluster(zone: ClusterZone, informers: Informers): ZoneFeed
     const put = (object: KubeObject): void => zone[`put${kind}`](object);
     stops.push(informers.informer(ref).handle({ add: put, update: put, delete: (object) => zone[`remove${kind}`](object) }));
   };
-  feed(core("namespaces"), "Namespace");
-  feed(core("services"), "Service");
-  feed(SLICES, "EndpointSlice");
-  zone.synced = true;
   let pods = false;
+  let isStopped = false;
   return {
+    begin() {
+      if (zone.synced || isStopped) return;
+      feed(core("namespaces"), "Namespace");
+      feed(core("services"), "Service");
+      feed(SLICES, "EndpointSlice");
+      zone.synced = true;
+    },
     pods() {
       if (pods) return;
       pods = true;
       feed(core("pods"), "Pod");
     },
     stop() {
+      isStopped = true;
       for (const stop of stops) stop();
     },
   };

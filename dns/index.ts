@@ -60,6 +60,8 @@ interface DnsOptions {
   readonly extra?: Readonly<Partial<Record<PodsMode, number>>>;
   /** Names that get a wrong answer on purpose. */
   readonly faults?: NameFaults;
+  /** In a large cluster, Services are read when this resolves, or at the first question. Default: at the start. */
+  readonly readsAfter?: Promise<void> | undefined;
   /** Also serves DNS over gRPC on this port (0: any free port), without encryption if `tls` is absent. */
   readonly grpc?: { readonly port: number; readonly tls?: GrpcTls };
 }
@@ -81,6 +83,12 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     const zone = new ClusterZone(() => clock.now());
     const following = followCluster(zone, informers);
     undo.push(() => following.stop());
+    if (options.readsAfter) void options.readsAfter.then(following.begin);
+    else following.begin();
+    const current = (): ClusterZone => {
+      following.begin();
+      return zone;
+    };
     const folder = options.corefile ? path.dirname(path.resolve(options.corefile)) : process.cwd();
     const metrics = createMetrics();
     const print = options.print ?? intoLog(log);
@@ -97,7 +105,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     undo.push(await useCorefile(options, use));
 
     const exchangeOf = (one: CorefileServer): DnsExchange => {
-      const exchange = createExchange({ blocks: () => one.blocks, generation: () => zone.generation, metrics, server: SERVER, random });
+      const exchange = createExchange({ blocks: () => one.blocks, generation: () => current().generation, metrics, server: SERVER, random });
       return options.faults ? withFaults(exchange, options.faults) : exchange;
     };
     const open = async (one: CorefileServer, port: number): Promise<Listening> => {
@@ -109,7 +117,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     };
     const openGrpc = async ({ port, tls }: NonNullable<DnsOptions["grpc"]>): Promise<number> => {
       const { listenGrpcDns } = await import("./grpc.js");
-      const sockets = await listenGrpcDns({ host, port, tls, exchange: exchangeOf(server), serving: () => zone.synced });
+      const sockets = await listenGrpcDns({ host, port, tls, exchange: exchangeOf(server), serving: () => current().synced });
       undo.push(() => sockets.stop());
       return sockets.port;
     };
@@ -117,8 +125,11 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     const extra: Partial<Record<PodsMode, number>> = {};
     for (const [pods, one] of besides) extra[pods] = (await open(one, options.extra?.[pods] ?? 0)).port;
     const grpcPort = options.grpc && (await openGrpc(options.grpc));
-    const ask: DnsHandler = (request) => server.blocks.resolve(request);
-    const inPod: DnsResponder["inPod"] = async (pod) => (await import("./podserver.js")).createPodServer(pod, { ...common, resolve: ask });
+    const ask: DnsHandler = (request) => {
+      following.begin();
+      return server.blocks.resolve(request);
+    };
+    const inPod: DnsResponder["inPod"] = async (pod) => (await import("./podserver.js")).createPodServer(pod, { ...common, cluster: current(), resolve: ask });
     return { port, extra, grpcPort, zone, ask, exchange: exchangeOf(server), metrics, inPod, stop: unwind };
   } catch (error) {
     await unwind();

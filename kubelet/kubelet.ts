@@ -2,6 +2,7 @@
 import { CHANGES_ONLY, type InformerHandler } from "../client/client.js";
 import { CLAIMS, keyOf, NODES, type Node, type PersistentVolumeClaim, PODS, type Pod } from "../controllers/runtime/api.js";
 import { indexByNode, isPodTerminal } from "../controllers/runtime/podutil.js";
+import { stoppable } from "../controllers/runtime/queue.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../controllers/runtime/resourceclaims.js";
 import type { ControllerContext, RunningController } from "../controllers/runtime/types.js";
 import { createAllocations } from "./allocation/index.js";
@@ -142,12 +143,16 @@ function followPods({ pods }: KubeletCaches, { runtimes, volumes, allocations, r
     allocations.release(pod);
     resizing.forget(pod);
   };
-  return pods.handle({
+  // all used addresses are marked before a pod gets a new one, so that no address is used twice after a restart
+  const stopMarking = pods.handle({
+    add({ metadata, spec, status }) {
+      if (spec?.nodeName && status?.podIP && !spec.hostNetwork) network.adopt(metadata.uid ?? "", status.podIP);
+    },
+  });
+  const stopWaking = pods.handle({
+    canWait: true,
     add(pod) {
-      if (!pod.spec?.nodeName) return;
-      // all used addresses are marked before a pod gets a new one, so that no address is used twice after a restart
-      if (pod.status?.podIP && !pod.spec.hostNetwork) network.adopt(pod.metadata.uid ?? "", pod.status.podIP);
-      workers.update(keyOf(pod));
+      if (pod.spec?.nodeName) workers.update(keyOf(pod));
     },
     update(pod, old) {
       if (!pod.spec?.nodeName) return;
@@ -162,6 +167,7 @@ function followPods({ pods }: KubeletCaches, { runtimes, volumes, allocations, r
     },
     delete: forget,
   });
+  return stoppable(stopMarking, stopWaking).stop;
 }
 
 function followNodes({ nodes, podsOn }: KubeletCaches, { clients, images, runtimes, volumes, allocations, workers, retryResizes }: KubeletParts): () => void {
@@ -218,7 +224,7 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
     }),
     followPods(caches, parts, options.network),
     followNodes(caches, parts),
-    caches.claims.handle({ add: wakeBound, update: wakeBound }),
+    caches.claims.handle({ canWait: true, add: wakeBound, update: wakeBound }),
     ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS).handle({ update: wakeReserved }),
     caches.configMaps.handle(followConfig("ConfigMap"), CHANGES_ONLY),
     caches.secrets.handle(followConfig("Secret"), CHANGES_ONLY),

@@ -44,8 +44,8 @@ interface ApiServerOptions {
   readonly clock: ExpiryClock;
   /** The clock by which Events expire; default: the cluster's. */
   readonly eventClock?: ExpiryClock;
-  /** Resolves when the controllers of a large cluster have started. Its old Events do not expire before. */
-  readonly started?: Promise<void> | undefined;
+  /** Resolves when the controllers of a large cluster have looked at all objects. Its old Events do not expire before. */
+  readonly sortsEventsAfter?: Promise<void> | undefined;
   /** A seeded random number in [0,1). */
   random(): number;
   uid(): string;
@@ -154,7 +154,7 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     async start(made) {
       expiry = startEventExpiry(services, {
         clock: options.eventClock ?? clock,
-        sortsAfter: options.started,
+        sortsAfter: options.sortsEventsAfter,
         onError: (error) => onError(error, "an event did not expire"),
       });
       if (!made)

@@ -21,7 +21,7 @@ import { whyRoutes } from "./why.js";
 export const controlOf = (plane: ControlPlane): ControlRoutes => (plane.control ??= make(plane));
 
 function make(plane: ControlPlane): ControlRoutes {
-  const { clock, audience, common, wake, isLate } = plane;
+  const { clock, audience, common, wake, late } = plane;
   const calls = callsOf(plane);
   const { apply, wait } = trackCalls(clock, calls);
   return {
@@ -38,6 +38,6 @@ function make(plane: ControlPlane): ControlRoutes {
     ...dnsRoutes(plane),
     ...runRoutes(plane, calls.get),
     // the page shows the first cluster, not its forks
-    ...pageRoutes(wake && !isLate ? undefined : common.options.page),
+    ...pageRoutes(wake && !late ? undefined : common.options.page),
   };
 }

@@ -53,6 +53,7 @@ function start(ctx: ControllerContext): RunningController {
     // a new revision with an owner concerns no DaemonSet. Source: addHistory
     revisions.handle({ ...dependents, add: (revision) => !controllerOf(revision) && dependents.add(revision) }),
     nodes.handle({
+      canWait: true,
       add: (node) => nodeQueue.add(node.metadata.name ?? ""),
       update: (node, old) => {
         const same = semanticEqual(node.metadata.labels, old.metadata.labels) && semanticEqual(node.spec?.taints, old.spec?.taints);

@@ -19,8 +19,8 @@ export const deploymentController: Controller = {
     const look = (d: Deployment): void => queue.add(keyOf(d));
 
     const remove = [
-      deployments.handle({ add: look, update: look }),
-      sets.handle(wakesOwners({ owners: deployments, kind: "Deployment", selectorOf: (d) => d.spec.selector, wake: queue.add })),
+      deployments.handle({ canWait: true, add: look, update: look }),
+      sets.handle({ canWait: true, ...wakesOwners({ owners: deployments, kind: "Deployment", selectorOf: (d) => d.spec.selector, wake: queue.add }) }),
       // Recreate waits until the last old pod is gone, and the counts of ReplicaSets do not show that.
       pods.handle({
         delete: (pod) => {

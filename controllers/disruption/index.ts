@@ -145,7 +145,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
     const remove = [
       ctx.journal.source("disruption-controller", explainKind("PodDisruptionBudget", budgets, aboutBudget)),
       budgets.handle({ add: (budget) => queue.add(keyOf(budget)), update: (budget) => queue.add(keyOf(budget)) }),
-      pods.handle({ add: changed, update: changed, delete: wakeBudget }),
+      pods.handle({ canWait: true, add: changed, update: changed, delete: wakeBudget }),
     ];
     return stoppable(...remove, queue.stop, staleQueue.stop);
   },

@@ -56,9 +56,17 @@ export const endpointsController: Controller = {
         }
       },
     });
-    const stops = [...followServices(services, pods, (key) => queue.add(key)), endpoints.handle({ delete: (o) => queue.add(keyOf(o)) })];
-    // Endpoints whose service was deleted before a restart. Records of old leader elections have no service and stay.
-    for (const o of endpoints.list()) if (o.metadata.annotations?.[LEADER] === undefined) queue.add(keyOf(o));
+    let isStarting = true;
+    const stops = [
+      ...followServices(services, pods, (key) => queue.add(key)),
+      endpoints.handle({
+        canWait: true,
+        // Endpoints whose service was deleted before a restart. Records of old leader elections have no service and stay.
+        add: (o) => (isStarting || ctx.isOldWork?.()) && o.metadata.annotations?.[LEADER] === undefined && queue.add(keyOf(o)),
+        delete: (o) => queue.add(keyOf(o)),
+      }),
+    ];
+    isStarting = false;
     return stoppable(...stops, queue.stop);
   },
 };

@@ -60,13 +60,14 @@ export const endpointSliceMirroringController: Controller = {
     };
     const stops = [
       services.handle({
+        canWait: true,
         add: serviceMoved,
         update: (service, old) => {
           if ((service.spec?.selector === undefined) !== (old.spec?.selector === undefined)) serviceMoved(service);
         },
         delete: serviceMoved,
       }),
-      endpoints.handle({ add: endpointsMoved, update: endpointsMoved, delete: (o) => queue.add(keyOf(o)) }),
+      endpoints.handle({ canWait: true, add: endpointsMoved, update: endpointsMoved, delete: (o) => queue.add(keyOf(o)) }),
       slices.handle({
         update: (slice, old) => {
           sliceMoved(old);

@@ -26,7 +26,7 @@ const ignored = (r: ResourceRef): boolean => r.resource === "events" && (r.group
 
 /** Deletes objects that have lost all their owners, and completes foreground and orphaning deletions. */
 export function createGarbageCollector(resources: ServedResources): Controller {
-  return { name: "garbage-collector", start: (ctx) => new GarbageCollector(ctx, resources) };
+  return { name: "garbage-collector", readsAll: true, start: (ctx) => new GarbageCollector(ctx, resources) };
 }
 
 interface ResourceMonitor extends FollowedResource {

@@ -61,7 +61,10 @@ export const ipAddressRepairController: Controller = {
     const lookAddress = (object: KubeObject): void => {
       if (planAddress(object, facts, ctx.clock.now())) addressQueue.add(keyOf(object));
     };
-    const stops = [services.handle({ add: lookService, update: lookService }), addresses.handle({ add: lookAddress, update: lookAddress })];
+    const stops = [
+      services.handle({ canWait: true, add: lookService, update: lookService }),
+      addresses.handle({ canWait: true, add: lookAddress, update: lookAddress }),
+    ];
     let timer: Timer;
     const resync = (): void => {
       for (const service of services.list()) lookService(service);

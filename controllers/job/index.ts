@@ -82,6 +82,7 @@ export const jobController: Controller = {
         },
       }),
       pods.handle({
+        canWait: true,
         add: changed,
         update(pod, old) {
           const before = controllerOf(old)?.uid === controllerOf(pod)?.uid ? undefined : jobOf(old);

@@ -71,5 +71,5 @@ export function startCSINodes(ctx: ControllerContext, environment: ClusterEnviro
     },
   });
   const add = ({ metadata }: { metadata: { name?: string } }): void => queue.add(metadata.name ?? "");
-  return stoppable(nodes.handle({ add }), csiNodes.handle({ delete: add }), queue.stop);
+  return stoppable(nodes.handle({ canWait: true, add }), csiNodes.handle({ delete: add }), queue.stop);
 }

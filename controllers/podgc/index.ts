@@ -32,7 +32,7 @@ export const podGCController: Controller = {
       if (nodeName && !nodes.get("", nodeName)) missed.add(nodeName);
     };
     const stops = [
-      pods.handle({ add: check, update: (pod, old) => pod.spec.nodeName !== old.spec.nodeName && check(pod) }),
+      pods.handle({ canWait: true, add: check, update: (pod, old) => pod.spec.nodeName !== old.spec.nodeName && check(pod) }),
       nodes.handle({ delete: ({ metadata: { name = "" } }) => missed.add(name) }),
     ];
 

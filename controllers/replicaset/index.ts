@@ -25,7 +25,7 @@ function start(ctx: ControllerContext, flavour: Flavour): RunningController {
   const queue = createQueue(ctx, { name: resource.resource, workers: 5, sizeOf: sizeBy(sets, (set) => set.status?.replicas), reconcile });
   const look = (set: ReplicaSet): void => queue.add(keyOf(set));
   return stoppable(
-    sets.handle({ add: look, update: look }),
+    sets.handle({ canWait: true, add: look, update: look }),
     pods.handle(wakesOwners({ owners: sets, kind: gvk.kind, selectorOf, wake: queue.add }), CHANGES_ONLY),
     queue.stop,
   );

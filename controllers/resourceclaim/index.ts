@@ -48,7 +48,7 @@ export const resourceClaimController: Controller = {
       for (const pod of podsOf(pods, key)) wake(pod);
     };
     const remove = [
-      pods.handle({ add: (pod) => onPod(pod, false), update: (pod) => onPod(pod, false), delete: (pod) => onPod(pod, true) }),
+      pods.handle({ canWait: true, add: (pod) => onPod(pod, false), update: (pod) => onPod(pod, false), delete: (pod) => onPod(pod, true) }),
       claims.handle({ add: (claim) => onClaim(claim, false), update: (claim) => onClaim(claim, false), delete: (claim) => onClaim(claim, true) }),
       // Fills the informer, so that a pod finds a template that was made before it.
       templates.handle({}),

@@ -21,7 +21,12 @@ interface OwnersOfDependents<T extends KubeObject> {
 }
 
 /** Wakes the owner of a dependent that has changed. An orphan wakes all owners that may adopt it. */
-export function wakesOwners<T extends KubeObject>({ owners, kind, selectorOf, wake }: OwnersOfDependents<T>): Required<InformerHandler<KubeObject>> {
+export function wakesOwners<T extends KubeObject>({
+  owners,
+  kind,
+  selectorOf,
+  wake,
+}: OwnersOfDependents<T>): Required<Omit<InformerHandler<KubeObject>, "canWait">> {
   const wakeController = (dependent: KubeObject): void => {
     const owner = findController(owners, kind, dependent);
     if (owner) wake(keyOf(owner));

@@ -119,5 +119,7 @@ export interface RunningController {
 /** The controller in a folder's index.ts. `start` connects informers to a queue and returns at once. */
 export interface Controller {
   readonly name: string;
+  /** Its start reads the objects of all kinds. In a large cluster it starts when the others have done the new work. */
+  readonly readsAll?: true | undefined;
   start(ctx: ControllerContext): RunningController;
 }

@@ -1,5 +1,5 @@
 /** What the scheduler knows of CSI drivers: their objects, their reported capacity, the nodes they run on, and attached volumes. */
-import type { Informers } from "../../client/client.js";
+import { CHANGES_ONLY, type Informers } from "../../client/client.js";
 import type { CapacityFacts, CSIStorageCapacity } from "./capacity.js";
 import { type Changed, tellOf } from "./hints.js";
 import type { CSINode, LimitFacts } from "./limits.js";
@@ -28,7 +28,7 @@ export function csiFacts(informers: Informers): CapacityFacts & LimitFacts {
 
 /** Watches what CSI drivers report. As upstream, changes of CSIDriver objects do not wake pods with claims (isSchedulableAfterCSIDriverChange). */
 export const watchCsi = (informers: Informers, changed: Changed): (() => void)[] => [
-  informers.informer<CSIStorageCapacity>(CAPACITIES).handle(tellOf("Capacity", changed)),
-  informers.informer<CSINode>(CSI_NODES).handle(tellOf("CSINode", changed)),
-  informers.informer<VolumeAttachment>(ATTACHMENTS).handle(tellOf("Attachment", changed)),
+  informers.informer<CSIStorageCapacity>(CAPACITIES).handle(tellOf("Capacity", changed), CHANGES_ONLY),
+  informers.informer<CSINode>(CSI_NODES).handle(tellOf("CSINode", changed), CHANGES_ONLY),
+  informers.informer<VolumeAttachment>(ATTACHMENTS).handle(tellOf("Attachment", changed), CHANGES_ONLY),
 ];

@@ -8,7 +8,7 @@ import { HOSTNAME, ZONE } from "../../kinds/core/node/labels.js";
 import { attaches } from "./limits.js";
 import { MatchingPods, type PodMatcher, type PodsByNode } from "./matchingpods.js";
 import { PlacedPreferences } from "./preferences.js";
-import { addTo, fromList, noResources, podRequests, type SchedulerResources } from "./resources.js";
+import { addTo, fromList, noResources, podRequests, type SchedulerResources, sharesRequests } from "./resources.js";
 
 export interface HostPort {
   readonly ip: string;
@@ -57,14 +57,16 @@ function shared(asked: SchedulerResources): SchedulerResources {
   return known ?? recent[0];
 }
 
-export function podInfo(pod: Pod): PodInfo {
+/** `neighbour`: a pod that may be of the same template. */
+export function podInfo(pod: Pod, key = keyOf(pod), neighbour?: PodInfo): PodInfo {
   const affinity = pod.spec.affinity;
+  const like = neighbour && sharesRequests(pod, neighbour.pod) ? neighbour : undefined;
   return {
     pod,
-    key: keyOf(pod),
+    key,
     priority: pod.spec.priority ?? 0,
-    requests: shared(podRequests(pod)),
-    nonZero: shared(podRequests(pod, true)),
+    requests: like?.requests ?? shared(podRequests(pod)),
+    nonZero: like?.nonZero ?? shared(podRequests(pod, true)),
     ports: orNone(hostPorts(pod)),
     affinity: orNone(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
     antiAffinity: orNone(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
@@ -123,7 +125,7 @@ export class NodeInfo {
     for (const volume of info.pod.spec.volumes ?? []) if (attaches(info.pod, volume)) this.volumes += sign;
     if (sign === 1) {
       this.pods.set(info.key, info);
-      this.ports.push(...info.ports);
+      for (const port of info.ports) this.ports.push(port);
     } else {
       this.pods.delete(info.key);
       for (const port of info.ports) {

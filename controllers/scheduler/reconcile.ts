@@ -42,6 +42,7 @@ export class Scheduler implements RunningController {
   private readonly notes: DecisionNotes;
   private readonly stops: (() => void)[] = [];
   private timer: Timer;
+  private placedLast: PodInfo | undefined;
   private nextStart = 0;
   private pumping = false;
   private stopped = false;
@@ -129,7 +130,8 @@ export class Scheduler implements RunningController {
       this.view.cluster.renewPod(key, pod);
       return;
     }
-    this.view.cluster.setPod(podInfo(pod), pod.spec.nodeName ?? "");
+    this.placedLast = podInfo(pod, key, this.placedLast);
+    this.view.cluster.setPod(this.placedLast, pod.spec.nodeName ?? "");
     this.changed("Pod", pod, before);
   }
 

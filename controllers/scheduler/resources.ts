@@ -1,6 +1,6 @@
 /** Requests and capacities as numbers. Pure. Source: component-helpers resource.PodRequests, pkg/scheduler/framework Resource. */
 
-import type { Container } from "../../kinds/schema/api/core.v1.js";
+import type { Container, ContainerStatus } from "../../kinds/schema/api/core.v1.js";
 import { amount } from "../volume/amount.js";
 import type { Pod } from "../volume/api.js";
 
@@ -84,6 +84,22 @@ export const resizeState = (pod: Pod): unknown => [
     resources?.requests ? [[name, resources.requests, allocatedResources]] : [],
   ),
 ];
+
+const sameItems = <T>(a: readonly T[] | undefined, b: readonly T[] | undefined, same: (x: T, y: T) => boolean): boolean =>
+  a === b || (a !== undefined && a.length === b?.length && a.every((item, i) => same(item, b[i])));
+const sameContainer = (a: Container, b: Container): boolean => a.name === b.name && a.resources === b.resources && a.restartPolicy === b.restartPolicy;
+const sameStatus = (a: ContainerStatus, b: ContainerStatus): boolean =>
+  a.name === b.name && a.resources === b.resources && a.allocatedResources === b.allocatedResources;
+
+/** Whether all that `podRequests` reads is the very same in both pods. A large store shares these parts between the pods of one template. */
+export const sharesRequests = (a: Pod, b: Pod): boolean =>
+  a.spec.resources === b.spec.resources &&
+  a.spec.overhead === b.spec.overhead &&
+  sameItems(a.spec.containers, b.spec.containers, sameContainer) &&
+  sameItems(a.spec.initContainers, b.spec.initContainers, sameContainer) &&
+  sameItems(a.status?.containerStatuses, b.status?.containerStatuses, sameStatus) &&
+  sameItems(a.status?.initContainerStatuses, b.status?.initContainerStatuses, sameStatus) &&
+  isInfeasible(a) === isInfeasible(b);
 
 /** What a pod needs from a node. `nonZero`: containers without requests for cpu or memory count with the defaults of scoring. */
 export function podRequests(pod: Pod, nonZero = false): SchedulerResources {

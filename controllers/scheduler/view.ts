@@ -1,5 +1,5 @@
 /** The cluster as the scheduler sees it: what the API server reports, and the scheduler's own decisions that are not written yet. */
-import type { Informer, Informers } from "../../client/client.js";
+import { CHANGES_ONLY, type Informer, type Informers } from "../../client/client.js";
 import { selectorFromSet } from "../../kinds/labels.js";
 import { NAMESPACES, POD_DISRUPTION_BUDGETS, type PodDisruptionBudget, SERVICES } from "../runtime/api.js";
 import { indexServices } from "../runtime/endpoints/pods.js";
@@ -118,9 +118,9 @@ export class SchedulerCache {
         },
       }),
       this.classes.handle(classes),
-      this.volumes.handle({ add: (volume) => onVolume(volume), update: onVolume, delete: (volume) => onVolume(undefined, volume) }),
+      this.volumes.handle({ add: (volume) => onVolume(volume), update: onVolume, delete: (volume) => onVolume(undefined, volume) }, CHANGES_ONLY),
       // A deleted claim helps no pod: pods that wait for it keep their last message.
-      this.claims.handle({ add: (claim) => onClaim(claim), update: onClaim, delete: (claim) => claimMoved(keyOf(claim)) }),
+      this.claims.handle({ add: (claim) => onClaim(claim), update: onClaim, delete: (claim) => claimMoved(keyOf(claim)) }, CHANGES_ONLY),
       ...this.devices.watch(changed),
       ...watchCsi(this.informers, changed),
     ];

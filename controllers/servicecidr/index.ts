@@ -62,7 +62,7 @@ export const serviceCIDRController: Controller = {
         },
         update: add,
       }),
-      addresses.handle({ add: leaving, delete: leaving }),
+      addresses.handle({ canWait: true, add: leaving, delete: leaving }),
     ];
     return stoppable(...stops, queue.stop);
   },

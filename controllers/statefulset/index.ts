@@ -28,7 +28,7 @@ export const statefulSetController: Controller = {
         if (!set) return [];
         return aboutPod(set, name, ordinal, pods.get(namespace, name), ctx.journal.about({ kind: "StatefulSet", namespace, name: parent }));
       }),
-      sets.handle({ add: look, update: look }),
+      sets.handle({ canWait: true, add: look, update: look }),
       pods.handle(wakesOwners({ owners: sets, kind: "StatefulSet", selectorOf: (set) => set.spec.selector, wake: queue.add }), CHANGES_ONLY),
       // The next pod of an ordinal may wait for the deletion of a claim. As upstream, other changes of claims do not wake the set.
       claims.handle({

@@ -123,6 +123,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
       return claim && volume && wantsExpansion(claim, volume) ? [waitsForResizer(claim, expansionMessage(volume))] : [];
     }),
     claims.handle({
+      canWait: true,
       add: (claim) => onClaim(claim),
       update: onClaim,
       delete(claim) {
@@ -138,6 +139,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
       },
     }),
     volumes.handle({
+      canWait: true,
       add: (volume) => onVolume(volume),
       update: onVolume,
       delete(volume) {
@@ -146,7 +148,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
         if (ref?.namespace && ref.name) queues.claims.add(`${ref.namespace}/${ref.name}`);
       },
     }),
-    classes.handle({ add: onClass, update: onClass }),
+    classes.handle({ canWait: true, add: onClass, update: onClass }),
     attributesClasses.handle({
       // Claims may name the class before it exists. Upstream handles them at its next start.
       add: (found) => {
@@ -157,6 +159,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
       },
     }),
     pods.handle({
+      canWait: true,
       add: (pod) => onPod(pod),
       update: onPod,
       delete(pod) {

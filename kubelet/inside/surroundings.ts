@@ -1,5 +1,6 @@
 /** What a pod's containers can learn about the cluster, read from the kubelet's informers. */
 
+import { CHANGES_ONLY } from "../../client/client.js";
 import { CLAIMS, NODES, type Node, type PersistentVolume, type PersistentVolumeClaim, PODS, type Pod, VOLUMES } from "../../controllers/runtime/api.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../../controllers/runtime/resourceclaims.js";
 import type { ControllerContext } from "../../controllers/runtime/types.js";
@@ -62,7 +63,7 @@ export function createWorld(
   if (left.size > 0) for (const pod of pods.list()) left.delete(pod.metadata.uid ?? "");
   for (const uid of left) place.folders.remove("pod", uid);
   const stops = [
-    services.handle({ add: changed, update: changed, delete: changed }),
+    services.handle({ add: changed, update: changed, delete: changed }, CHANGES_ONLY),
     nodes.handle({ delete: ({ metadata }) => place.folders.remove("node", metadata.name ?? "") }),
   ];
 

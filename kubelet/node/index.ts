@@ -99,12 +99,13 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
       if (node && !node.metadata.deletionTimestamp) await report(node).catch(ignoreGone);
     },
   });
+  const stopReporting = nodes.handle({ canWait: true, add: (node) => statuses.add(node.metadata.name ?? "") });
   const stop = nodes.handle({
     add: (node) => {
-      if (reach) adopt(node);
+      // before any pod starts: else its node would get the first free addresses, which are those of another node
+      if (reach || internalAddress(node)) adopt(node);
       // The condition is from before a restart, and the new kubelet sees no memory pressure.
       if (isUnderPressure(node) && Date.parse(node.metadata.creationTimestamp ?? "") < startedAt) starting.add(node.metadata.name ?? "");
-      statuses.add(node.metadata.name ?? "");
       leases.update(node.metadata.name ?? "");
     },
     update: (node, old) => {
@@ -130,6 +131,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   });
   return {
     stop() {
+      stopReporting();
       stop();
       statuses.stop();
       leases.stop();

@@ -90,6 +90,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
   });
 
   const stop = nodes.handle({
+    canWait: true,
     add: (node) => queue.add(node.metadata.name ?? ""),
     update(node, old) {
       const name = node.metadata.name ?? "";

@@ -107,7 +107,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
   const look = (claim: PersistentVolumeClaim): void => {
     if (sizeFor(claim)) queue.add(keyOf(claim));
   };
-  const stop = claims.handle({ add: look, update: look, delete: (claim) => void begun.delete(keyOf(claim)) });
+  const stop = claims.handle({ canWait: true, add: look, update: look, delete: (claim) => void begun.delete(keyOf(claim)) });
   return {
     holds(pod, name) {
       const { namespace = "" } = pod.metadata;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createClient, createInformers } from "../../client/index.js";
+import { OldObjects } from "../../client/oldobjects.js";
 import { world } from "../pipeline/world.js";
 import { describeClient, MAPS } from "./contract.js";
 
@@ -28,16 +29,45 @@ describe("informers in the same process", () => {
     await maps.create("default", { metadata: { name: "c" }, data: { k: "green" } });
     expect(seen).toEqual(["b", "c"]);
   });
-  it("say whether a new handler is told of an object from before the start", async () => {
+  async function restarted(old: number) {
     const { services } = await world();
     const maps = createClient(services).resource(MAPS);
-    await maps.create("default", { metadata: { name: "before" } });
-    const informers = createInformers(services);
-    await maps.create("default", { metadata: { name: "after" } });
-    const seen: unknown[] = [];
-    informers.informer(MAPS).handle({ add: ({ metadata }) => seen.push(`${metadata.name} ${informers.isRepeating?.()}`) });
+    await Promise.all(Array.from({ length: old }, (_, i) => maps.create("default", { metadata: { name: `old-${i}` } })));
+    const objects = new OldObjects(services.store);
+    objects.mark();
+    await maps.create("default", { metadata: { name: "new" } });
+    const seen: string[] = [];
+    const add = ({ metadata }: { metadata: { name?: string } }) => seen.push(`${metadata.name} ${objects.isOldWork()}`);
+    return { maps, objects, seen, add, informer: createInformers(services, objects).informer(MAPS) };
+  }
+  it("say whether a new handler is told of an object from before the start", async () => {
+    const { maps, seen, add, informer } = await restarted(1);
+    informer.handle({ add });
     await maps.create("default", { metadata: { name: "later" } });
-    expect(seen).toEqual(["after false", "before true", "later false"]);
+    expect(seen).toEqual(["new false", "old-0 true", "later false"]);
+  });
+  it("tell a handler that can wait of the old objects later, unless it or the object is gone by then", async () => {
+    const { maps, objects, seen, add, informer } = await restarted(300);
+    informer.handle({ add, canWait: true });
+    informer.handle({ add, canWait: true })();
+    expect(seen.splice(0)).toEqual(["new false", "new false"]);
+    await maps.delete("default", "old-7");
+    expect([...objects.tellRest()].length).toBeGreaterThan(1);
+    const old = Array.from({ length: 300 }, (_, i) => `old-${i} true`).toSpliced(7, 1);
+    expect(seen.splice(0)).toEqual(["new false", ...old.sort()]);
+    informer.handle({ add, canWait: true });
+    expect(seen).toHaveLength(300);
+  });
+  it("fill an index at its first use, and keep it current from then on", async () => {
+    const { maps, informer } = await restarted(2);
+    let asked = 0;
+    informer.addIndex("age", ({ metadata: { name = "" } }) => (++asked ? [name.slice(0, 3)] : []));
+    await maps.delete("default", "old-0");
+    expect(asked).toBe(0);
+    const old = () => informer.byIndex("age", "old").map(({ metadata }) => metadata.name);
+    expect(old()).toEqual(["old-1"]);
+    await maps.create("default", { metadata: { name: "old-2" } });
+    expect(old()).toEqual(["old-1", "old-2"]);
   });
   it("are there for what is served, and for nothing else", async () => {
     const { services } = await world();

@@ -1,3 +1,4 @@
+import { Resolver } from "node:dns/promises";
 import { cpSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -26,6 +27,8 @@ beforeAll(async () => {
   const first = await startCluster({ state });
   await first.apply(deployment("old"));
   await first.wait("deployment/old", "ready");
+  await first.apply({ apiVersion: "v1", kind: "Service", metadata: { name: "old" }, spec: { selector: { name: "old" }, ports: [{ port: 80 }] } });
+  await first.apply({ apiVersion: "v1", kind: "Endpoints", metadata: { name: "left" } });
   await first.stop();
   const store = openStore({ file: path.join(state, "store.db") });
   const ended = (name: string, revision: number): string =>
@@ -50,6 +53,44 @@ describe("a large cluster that starts again", () => {
       await cluster.settle();
       expect((await cluster.get("deployment/new")).status?.readyReplicas).toBe(1);
       expect((await cluster.get("deployment/old")).status?.readyReplicas).toBe(1);
+    } finally {
+      await cluster.stop();
+    }
+  });
+
+  it("gives a new pod the addresses of its own node, before the kubelets have looked at their nodes", async () => {
+    const cluster = await startCluster({ state: largeState("addresses") });
+    try {
+      const node = await cluster.get("node/node-2");
+      await cluster.apply({
+        apiVersion: "v1",
+        kind: "Pod",
+        metadata: { name: "a" },
+        spec: { nodeName: "node-2", containers: [{ name: "a", image: "nginx" }] },
+      });
+      await cluster.wait("pod/a", "ready");
+      const { hostIP, podIP = "" } = (await cluster.get("pod/a")).status ?? {};
+      expect([hostIP, podIP.replace(/\d+$/, "0/24")]).toEqual([node.status?.addresses?.[0].address, node.spec.podCIDR]);
+    } finally {
+      await cluster.stop();
+    }
+  });
+
+  it("knows its Services at once, and in the end looks at all old objects", async () => {
+    const cluster = await startCluster({ state: largeState("old") });
+    try {
+      const resolver = new Resolver();
+      resolver.setServers([`127.0.0.1:${cluster.dnsPort}`]);
+      expect(await resolver.resolve4("old.default.svc.cluster.local")).toEqual([(await cluster.get("service/old")).spec.clusterIP]);
+      await cluster.client.resource({ group: "apps", version: "v1", resource: "deployments" }).delete("default", "old");
+      await cluster.apply({
+        apiVersion: "v1",
+        kind: "Endpoints",
+        metadata: { name: "elected", annotations: { "control-plane.alpha.kubernetes.io/leader": "a" } },
+      });
+      await cluster.settle();
+      expect(await cluster.list("pods")).toEqual([]);
+      expect((await cluster.list("endpoints")).map(({ metadata }) => metadata.name)).toEqual(["elected", "kubernetes", "old"]);
     } finally {
       await cluster.stop();
     }

@@ -16,7 +16,7 @@ export function followServices(services: Informer, pods: Informer, add: (key: st
     podMoved(pod);
   };
   return [
-    services.handle({ add: serviceMoved, update: serviceMoved, delete: serviceMoved }),
+    services.handle({ canWait: true, add: serviceMoved, update: serviceMoved, delete: serviceMoved }),
     pods.handle({ add: podMoved, update, delete: podMoved }, CHANGES_ONLY),
   ];
 }

@@ -97,6 +97,7 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
 
     const stops = [
       pods.handle({
+        canWait: true,
         add: lookAtPod,
         update(pod, old) {
           if (pod.metadata.uid !== old.metadata.uid || needsVolumes(pod) !== needsVolumes(old)) lookAtPod(pod);
@@ -118,14 +119,16 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
         },
         CHANGES_ONLY,
       ),
-      claims.handle({ add: lookAtClaim, update: lookAtClaim }),
-      volumes.handle({ add: lookAtVolume, update: lookAtVolume }),
+      claims.handle({ canWait: true, add: lookAtClaim, update: lookAtClaim }),
+      volumes.handle({ canWait: true, add: lookAtVolume, update: lookAtVolume }),
       drivers.handle({
+        canWait: true,
         add: lookAtDriver,
         update: (driver, old) => driver.spec.attachRequired !== old.spec.attachRequired && lookAtDriver(driver),
         delete: lookAtDriver,
       }),
       attachments.handle({
+        canWait: true,
         add: lookAtAttachment,
         update: lookAtAttachment,
         delete(attachment) {

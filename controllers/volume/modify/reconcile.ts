@@ -5,7 +5,7 @@ import type { Informer } from "../../../client/client.js";
 import { exponentialBackoff } from "../../runtime/backoff.js";
 import { timestamp } from "../../runtime/time.js";
 import type { ControllerContext, ReconcileResult, EventRecorder } from "../../runtime/types.js";
-import { type AttributesClass, asClaim, type PersistentVolume, type PersistentVolumeClaim, splitKey } from "../api.js";
+import { keyOf, type AttributesClass, asClaim, type PersistentVolume, type PersistentVolumeClaim, splitKey } from "../api.js";
 import type { VolumeDriver, Drivers } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { Pauses, RETRY_MAX_MS, RETRY_START_MS } from "../expansion/pauses.js";
@@ -28,7 +28,7 @@ interface ModifierInformers {
 export class VolumeModifier {
   private readonly write: VolumeWriter;
   private readonly backoff = exponentialBackoff(RETRY_START_MS, RETRY_MAX_MS);
-  private readonly uncertain = new Set<string>();
+  #uncertain: Set<string> | undefined;
   private readonly pauses: Pauses;
 
   constructor(
@@ -38,15 +38,20 @@ export class VolumeModifier {
   ) {
     this.pauses = new Pauses(ctx.clock);
     this.write = createWriter(ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer"));
-    // It is not known how calls from before a restart have ended.
-    for (const claim of informers.claims.list())
-      if (claim.status?.modifyVolumeStatus?.status === "InProgress") this.uncertain.add(`${claim.metadata.namespace}/${claim.metadata.name}`);
+  }
+
+  /** It is not known how calls from before a restart have ended. They are looked for before the first new call. */
+  private get uncertain(): Set<string> {
+    this.#uncertain ??= new Set(
+      this.informers.claims.list().flatMap((claim) => (claim.status?.modifyVolumeStatus?.status === "InProgress" ? [keyOf(claim)] : [])),
+    );
+    return this.#uncertain;
   }
 
   /** Forgets a claim that is gone. */
   forget(key: string): void {
     this.backoff.forget(key);
-    this.uncertain.delete(key);
+    this.#uncertain?.delete(key);
     this.pauses.end(key);
   }
 

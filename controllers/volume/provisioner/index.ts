@@ -57,8 +57,8 @@ export const createNodeProvisioner = (drivers: Drivers): Controller => ({
       for (const volume of volumes.list()) onVolume(volume);
     };
     return stoppable(
-      claims.handle({ add: onClaim, update: onClaim, delete: (claim) => provisioner.forgetClaim(keyOf(claim)) }),
-      volumes.handle({ add: onVolume, update: onVolume }),
+      claims.handle({ canWait: true, add: onClaim, update: onClaim, delete: (claim) => provisioner.forgetClaim(keyOf(claim)) }),
+      volumes.handle({ canWait: true, add: onVolume, update: onVolume }),
       nodes.handle({
         add() {
           looking ??= ctx.clock.setTimeout(look, LOOK_MS);

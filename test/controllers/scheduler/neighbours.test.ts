@@ -1,0 +1,28 @@
+import { describe, expect, it } from "vitest";
+import { podInfo } from "../../../controllers/scheduler/nodeinfo.js";
+import type { Pod } from "../../../controllers/volume/api.js";
+
+const container = { name: "a", resources: { requests: { cpu: "1" } } };
+const more = { cpu: "2" };
+const podOf = (spec: object = {}, status: object = {}): Pod => ({ metadata: { name: "a" }, spec: { containers: [{ ...container }], ...spec }, status }) as Pod;
+const resized = { name: "a", resources: { requests: { cpu: "500m" } } };
+
+describe("the requests of a pod after its neighbour", () => {
+  it.each([
+    ["the same template", podOf(), podOf(), 1000],
+    ["other requests", podOf(), podOf({ containers: [{ name: "a", resources: { requests: more } }] }), 2000],
+    ["one more container", podOf(), podOf({ containers: [container, { ...container, name: "b" }] }), 2000],
+    ["overhead", podOf(), podOf({ overhead: more }), 3000],
+    ["requests of the pod", podOf(), podOf({ resources: { requests: more } }), 2000],
+    ["a sidecar", podOf({ initContainers: [container] }), podOf({ initContainers: [{ ...container, restartPolicy: "Always" }] }), 2000],
+    ["a resize", podOf({}, { containerStatuses: [resized] }), podOf({}, { containerStatuses: [{ ...resized, allocatedResources: more }] }), 2000],
+    [
+      "a resize that cannot be done",
+      podOf({}, { containerStatuses: [resized] }),
+      podOf({}, { containerStatuses: [resized], conditions: [{ type: "PodResizePending", reason: "Infeasible" }] }),
+      500,
+    ],
+  ])("are its own with %s", (_, neighbour, pod, cpu) => {
+    expect(podInfo(pod, "a", podInfo(neighbour)).requests.cpu).toBe(cpu);
+  });
+});
