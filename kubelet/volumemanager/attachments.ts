@@ -112,9 +112,11 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       const node = nodes.get("", name);
       if (options.claimsOf(pod).length === 0 || !isControllerAttached(node)) return [];
       const attached = new Set((node?.status?.volumesAttached ?? []).map((v) => v.name));
-      const missing = [...attachables(pod)].filter(([, uniqueName]) => !attached.has(uniqueName));
+      const wanted = [...attachables(pod)];
+      // also if the controller was faster than the kubelet, and has attached them already
+      if (wanted.some(([, uniqueName]) => !node?.status?.volumesInUse?.includes(uniqueName))) queue.add(name);
+      const missing = wanted.filter(([, uniqueName]) => !attached.has(uniqueName));
       if (missing.length === 0) return [];
-      queue.add(name);
       const waits = waiting.get(name) ?? new Map<string, Set<string>>();
       waiting.set(name, waits);
       for (const [, uniqueName] of missing) {

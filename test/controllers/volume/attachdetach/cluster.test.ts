@@ -60,6 +60,24 @@ async function running(cluster: Cluster): Promise<{ node: string; volume: KubeOb
 }
 
 describe("attaching and detaching", () => {
+  it("a node also reports a volume in use that was attached before its kubelet waited for it", async () => {
+    const cluster = await start();
+    const { node } = await running(cluster);
+    await cluster.client.resource(PODS).delete("default", "web");
+    await pass(cluster, 60);
+    const late = pod("late", "data", node);
+    late.spec.volumes.push({ name: "local", persistentVolumeClaim: { claimName: "local" } });
+    late.spec.containers[0].volumeMounts.push({ name: "local", mountPath: "/local" });
+    await create(cluster, PODS, late);
+    await pass(cluster, 10);
+    const spec = { accessModes: ["ReadWriteOnce"], capacity: { storage: "1Gi" }, hostPath: { path: "/local" } };
+    await create(cluster, VOLUMES, { apiVersion: "v1", kind: "PersistentVolume", metadata: { name: "local" }, spec });
+    await create(cluster, CLAIMS, claim("local", { storageClassName: "" }));
+    await pass(cluster, 60);
+    expect(await phase(cluster, "late")).toBe("Running");
+    expect((await nodeOf(cluster, node)).status.volumesInUse ?? []).toHaveLength(1);
+  });
+
   it("a volume is attached before its pod starts, and detached when nobody uses it any more", async () => {
     const cluster = await start();
     const { node, volume } = await running(cluster);
