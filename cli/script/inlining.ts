@@ -1,5 +1,5 @@
 /**
- * In the first minute of a server, where test suites live, V8's optimising compiler takes a third of the processor time. Much of that goes into copies of
+ * In the first minute of a server, where test suites live, V8's optimising compiler takes almost a third of the processor time. Much of that goes into copies of
  * functions inside their callers, which it compiles again for each new kind of request. docs/speed.md has the figures.
  */
 
