@@ -138,7 +138,10 @@ describe("scheduler: a pod that waits", () => {
     await patch("Pod", "another", { metadata: { labels: { app: "y" } } });
     await remove("Pod", "another");
     expect(await version()).toBe(before);
+    // the claim stays until both pods were tried, which takes several turns on a busy machine
+    await patch("PersistentVolumeClaim", "data", { metadata: { finalizers: ["example.com/stay"] } });
     await remove("PersistentVolumeClaim", "data");
+    await patch("PersistentVolumeClaim", "data", { metadata: { finalizers: null } });
     const gone = '0/1 nodes are available: persistentvolumeclaim "data" is being deleted. not found';
     expect(await says()).toEqual([gone, gone]);
     await expect(get("PersistentVolumeClaim", "data")).rejects.toThrow("not found");
