@@ -129,7 +129,11 @@ describe("mockube node", () => {
     const cordon = { spec: { unschedulable: true } };
     for (const name of ["gpu-0", "gpu-1"]) await api.ask("PATCH", `/api/v1/nodes/${name}`, cordon, "application/merge-patch+json");
     expect(await says(["add", "--pool", "gpu", "--capacity", "cpu=4,memory=16Gi"])).toBe("node/gpu-2 added\n");
-    const { metadata, spec, status } = (await api.ask("GET", "/api/v1/nodes/gpu-2")).body;
+    // admission taints each new node as not ready, until the node controller has seen it
+    const { metadata, spec, status } = await until(
+      async () => (await api.ask("GET", "/api/v1/nodes/gpu-2")).body,
+      ({ spec }) => !spec.taints?.some(({ key }: { key: string }) => key === "node.kubernetes.io/not-ready"),
+    );
     expect(metadata.labels).toMatchObject({ "mockube.dev/node-pool": "gpu", "topology.kubernetes.io/zone": "a", "kubernetes.io/hostname": "gpu-2" });
     expect(spec.taints).toEqual([{ key: "gpu", effect: "NoSchedule" }]);
     expect(status.capacity).toMatchObject({ cpu: "4", memory: "16Gi", "nvidia.com/gpu": "1" });

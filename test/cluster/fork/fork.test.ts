@@ -32,6 +32,8 @@ beforeAll(async () => {
   await ask(origin, "POST", `${NAMESPACE}/pods`, pod("web"));
   await origin.settle();
   await origin.exec("pod/web", ["sh", "-c", "echo first > /data/file"]);
+  // the fork of a busy cluster starts at once, and writes its own port
+  await origin.settle();
 });
 afterAll(async () => {
   for (const end of ends.reverse()) await end();

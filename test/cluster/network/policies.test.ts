@@ -16,6 +16,8 @@ beforeAll(async () => {
   cluster = await startCluster({ nodes: 2, environment: "kind", clock: "skipping" });
   await cluster.apply([service, pod("web", { image: "nginx", readinessProbe: probe }), pod("client", { image: "busybox", command: ["sleep", "infinity"] })]);
   for (const name of ["web", "client"]) await cluster.wait(`pod/${name}`, "ready");
+  // the Service has its endpoint a moment after the pod is ready
+  await cluster.settle();
 });
 afterAll(() => cluster.stop());
 
