@@ -67,10 +67,6 @@ export class RestingLeaf {
     return isThere ? this.slice(offset, offset + 1)[0] : undefined;
   }
 
-  has(key: string): boolean {
-    return this.#search(key).isThere;
-  }
-
   /** The entries from which the leaf was made. */
   resting(): Resting[] {
     return this.slice().flatMap((entry) => restingOf(entry) ?? []);
