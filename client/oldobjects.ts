@@ -1,4 +1,5 @@
 /** In a large cluster that starts again, most objects are as the controllers left them. Their first look at those can wait until new work is done. */
+import { pagesOf } from "../storage/pages.js";
 import type { KeyValue, Store } from "../storage/store.js";
 
 /** The number of objects in one step. */
@@ -35,10 +36,9 @@ export class OldObjects {
   /** Tells the waiting handlers of all objects, in their present state. It pauses after each step. */
   *tellRest(): Generator<void, void> {
     for (const { prefix, tell } of this.#waiting ?? [])
-      for (let from: string | undefined = prefix; from !== undefined; yield) {
-        const entries: readonly KeyValue[] = this.#store.list(prefix, { from, limit: STEP }).entries;
+      for (const entries of pagesOf(this.#store, prefix, STEP)) {
         this.#tell(entries, tell);
-        from = entries.length === STEP ? `${entries[STEP - 1].key}\0` : undefined;
+        yield;
       }
     this.#waiting = undefined;
   }

@@ -3,6 +3,7 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import type { KindCatalogue } from "../../kinds/catalogue.js";
 import type { Kind } from "../../kinds/kind.js";
 import { type MetricFamily, Histogram, type MetricLabels } from "../../kinds/prometheus.js";
+import { contentTypeOf } from "../http/contenttype.js";
 import { flag } from "../http/query.js";
 import type { ResourcePath } from "../http/requestinfo.js";
 import { connectionOf } from "../http/upgrade.js";
@@ -38,9 +39,10 @@ interface OfResource {
 }
 
 /** Source: CanonicalVerb, CleanVerb. */
-function verbOf({ method, headers }: FastifyRequest, { subresource, watch }: ResourcePath, scope: string, query: URLSearchParams): string {
+function verbOf(request: FastifyRequest, { subresource, watch }: ResourcePath, scope: string, query: URLSearchParams): string {
+  const { method } = request;
   if (CONNECTS.has(subresource)) return "CONNECT";
-  if (method === "PATCH") return headers["content-type"] === APPLY ? "APPLY" : method;
+  if (method === "PATCH") return contentTypeOf(request) === APPLY ? "APPLY" : method;
   if (method !== "GET" && method !== "HEAD") return method;
   if (watch || flag(query, "watch")) return "WATCH";
   return scope === "resource" ? "GET" : "LIST";

@@ -8,8 +8,11 @@ import { closeGently } from "./connection.js";
 const BODY_LIMIT = 3 * 1024 * 1024;
 const WITH_BODY: ReadonlySet<string> = new Set(["POST", "PUT", "PATCH", "DELETE", "OPTIONS"]);
 
-export const hasBody = ({ method, headers }: FastifyRequest): boolean =>
-  WITH_BODY.has(method) && (headers["transfer-encoding"] !== undefined || (headers["content-length"] ?? "0") !== "0");
+/** Whether the headers say that bytes follow them. Source: RFC 9112, section 6.3. */
+export const announcesBody = ({ headers }: Pick<IncomingMessage, "headers">): boolean =>
+  headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
+
+export const hasBody = (request: FastifyRequest): boolean => WITH_BODY.has(request.method) && announcesBody(request);
 
 /** Rejects with a 413 as soon as it is known that the body is too long. The connection then ends, because the client may go on sending. */
 export function receiveBody(request: IncomingMessage, reply: FastifyReply): Promise<Buffer> {

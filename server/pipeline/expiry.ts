@@ -1,4 +1,5 @@
 import { type Kind, storagePrefix } from "../../kinds/kind.js";
+import { pagesOf } from "../../storage/pages.js";
 import type { KeyValue } from "../../storage/store.js";
 import { forEachInShares } from "../laterturn.js";
 import { readWrittenObject, encodeAt, objectOf } from "./objects.js";
@@ -120,15 +121,14 @@ export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, sort
 /** Adds the entries up to a revision to a line, the oldest first. It pauses after each step. */
 function* lineUp(store: Services["store"], prefix: string, upTo: number, line: WaitingLine): Generator<void, void> {
   const byAge = new Map<number, InLine[]>();
-  for (let from: string | undefined = prefix; from !== undefined; yield) {
-    const entries: readonly KeyValue[] = store.list(prefix, { from, limit: STEP }).entries;
+  for (const entries of pagesOf(store, prefix, STEP)) {
     for (const { key, revision } of entries) {
       if (revision > upTo) continue;
       const age = Math.floor(revision / STEP);
       if (!byAge.has(age)) byAge.set(age, []);
       byAge.get(age)?.push({ key, revision, due: Number.NaN });
     }
-    from = entries.length === STEP ? `${entries[STEP - 1].key}\0` : undefined;
+    yield;
   }
   for (const [, events] of [...byAge].sort(([a], [b]) => a - b)) {
     for (const event of events.sort((a, b) => a.revision - b.revision)) line.add(event);

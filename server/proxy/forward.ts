@@ -2,6 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import path from "node:path";
 import type { Readable } from "node:stream";
+import { announcesBody } from "../http/receivebody.js";
 import { type ProxyCall, toProxyResponse, sendBack } from "./answer.js";
 import { answerError } from "./errors.js";
 import { ask, ProxyDialError, type ProxyExchange, type ProxyTransport } from "./exchange.js";
@@ -22,7 +23,7 @@ const BODILESS = ["GET", "HEAD", "DELETE", "OPTIONS"];
 /** The headers as Go's transport sends them. `isPacked`: the client has not requested gzip, and must not get it. */
 function outgoing(raw: IncomingMessage, uri: string): { headers: ProxyHeaders; isPacked: boolean; hasBody: boolean } {
   const isChunked = raw.headers["transfer-encoding"] !== undefined;
-  const hasBody = isChunked || Number(raw.headers["content-length"] ?? 0) > 0;
+  const hasBody = announcesBody(raw);
   const headers = toForwardedHeaders(readRequestHeaders(raw), uri);
   if (isChunked) headers.set("Transfer-Encoding", ["chunked"]);
   else if (!hasBody && BODILESS.includes(raw.method ?? "")) headers.delete("Content-Length");
