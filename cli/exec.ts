@@ -13,8 +13,8 @@ import { makeFolder } from "./folder.js";
 import { programsOf } from "./images.js";
 import { withPools } from "./nodepools.js";
 import { warn } from "./print.js";
-import { quote } from "./shell.js";
 import { inlineLess } from "./script/inlining.js";
+import { quote } from "./shell.js";
 
 export function execCommand(): Command {
   const command = new Command("exec")

@@ -36,11 +36,11 @@ import { withPools } from "./nodepools.js";
 import { dim, print, tell, warn } from "./print.js";
 import { addServiceAccountFlags, serviceAccountOptions } from "./serviceaccounts.js";
 import { quote } from "./shell.js";
+import { inlineLess } from "./script/inlining.js";
 import { untilSignal } from "./signals.js";
 import { spinner } from "./spinner.js";
 import { sayLastLine, untilUnread } from "./unread.js";
 import { addWebhookFlags, type WebhookFlags } from "./webhooks.js";
-import { inlineLess } from "./script/inlining.js";
 
 interface UpFlags extends ClusterFlags, DnsFlags, ServiceAccountOptions, WebhookFlags, AuditFlags, DataFlags {
   readonly state: string;

@@ -5,11 +5,23 @@
 
 /** How many bytes of other functions V8 copies into one. */
 const [USUAL, LESS] = [920, 100];
+/** How long a new thread may take until it has loaded its code, in milliseconds. One that is later compiles it. */
+const THREAD_START_MS = 1000;
 
 let setFlags: ((flags: string) => void) | undefined;
+/** How many loads of compiled code are under way. V8 accepts such code only with the flags that it was made with, and all threads have the same flags. */
+let loading = 0;
 
 /** A compilation reads this flag once, so it can change at any time. `--max-inlined-bytecode-size` cannot: V8 ends the process if that changes during one. */
-const limit = (bytes: number): void => setFlags?.(`--max-inlined-bytecode-size-cumulative=${bytes}`);
+const setLimit = (): void => setFlags?.(`--max-inlined-bytecode-size-cumulative=${loading > 0 ? USUAL : LESS}`);
+
+/** Goes back to the usual limit, until the returned function is called. */
+function beginLoading(): () => void {
+  if (++loading === 1) setLimit();
+  return () => {
+    if (--loading === 0) setLimit();
+  };
+}
 
 /** scripts/codecache.mjs puts a map here, and stores what V8 has compiled of each script by the end. */
 export const compiled = globalThis as { mockubeScripts?: Map<string, unknown> };
@@ -19,15 +31,15 @@ export async function inlineLess(): Promise<void> {
   // the kept code is for processes that have just started
   if (compiled.mockubeScripts) return;
   setFlags = (await import("node:v8")).setFlagsFromString;
-  limit(LESS);
+  setLimit();
+  process.on("worker", () => setTimeout(beginLoading(), THREAD_START_MS).unref());
 }
 
-/** V8 accepts compiled code only with the flags that it was made with. */
 export function withUsualInlining<T>(compile: () => T): T {
-  limit(USUAL);
+  const end = beginLoading();
   try {
     return compile();
   } finally {
-    limit(LESS);
+    end();
   }
 }

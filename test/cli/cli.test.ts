@@ -59,6 +59,26 @@ it.each(["", "await inlineLess();"])("starts from the code that was compiled whe
   expect(stdout + stderr).toBe(`false false false ${before === ""}\n`);
 });
 
+it("lets a new thread use the compiled code, too, and inlines less again afterwards", () => {
+  const look = `import { compileScript } from "${import.meta.resolve("../../cli/script/load.js")}";
+    import { inlineLess } from "${import.meta.resolve("../../cli/script/inlining.js")}";
+    import { once } from "node:events";
+    import { cachedDataVersionTag } from "node:v8";
+    import { Worker } from "node:worker_threads";
+    const usual = cachedDataVersionTag();
+    await inlineLess();
+    let timeIsUp;
+    globalThis.setTimeout = (run) => ({ unref: () => (timeIsUp = run) });
+    await once(new Worker("", { eval: true, execArgv: [] }), "online");
+    compileScript(process.argv[1]);
+    const meanwhile = cachedDataVersionTag();
+    timeIsUp();
+    console.log(meanwhile === usual, cachedDataVersionTag() === usual);`;
+  const script = path.join(buildOnce(), "../dist/cli/light.cjs");
+  const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", look, script], { encoding: "utf8" });
+  expect(stdout + stderr).toBe("true false\n");
+});
+
 it.each(["mockube.cjs", "programs.cjs", "light.cjs"])("%s is ASCII, because it is read as latin1", (name) => {
   const file = path.join(buildOnce(), "../dist/cli", name);
   expect(readFileSync(file, "latin1") === readFileSync(file, "utf8")).toBe(true);
