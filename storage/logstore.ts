@@ -160,6 +160,7 @@ export class LogStore implements OpenedStore {
     await new Promise<void>((resolve) => nextTurn(resolve));
     while (this.#queue.length > 0) this.#commit();
     this.#watchers.clear();
+    this.#open.stop();
     this.#log.close();
   }
 

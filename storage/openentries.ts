@@ -21,8 +21,7 @@ const MANY_CLOSED = 5000;
 /** Entries of one resource whose sizes differ less than this are taken for alike, such as pods in the same stage. */
 const ALIKE_BYTES = 256;
 // Saved when the module is loaded, so that a test with fake timers does not stop the store.
-const nextTurn = setImmediate;
-const later = setTimeout;
+const { setImmediate: nextTurn, setTimeout: later, clearTimeout: forget, performance } = globalThis;
 
 /** Closes entries in the order of their keys, because neighbours have the most in common. */
 async function closeAll(entries: readonly (readonly [entry: StoredEntry, neighbour: KeyValue | undefined])[]): Promise<void> {
@@ -47,7 +46,7 @@ export class OpenEntries {
   /** The revision at the last search, and the newest one. */
   #looked = 0;
   #newest = 0;
-  #isWaiting = false;
+  #waiting: NodeJS.Timeout | undefined;
   #closed = 0;
   /** The changes of the last commit, in a large store. */
   #young: readonly ChangeEvent[] = [];
@@ -71,7 +70,12 @@ export class OpenEntries {
     this.#newest = events[events.length - 1].revision;
     if (this.#bytes <= this.#limit) return;
     if (this.#bytes > this.#limit + BUSY_STEPS * this.step) this.#look(live());
-    else if (!this.#isWaiting) this.#wait(live);
+    else if (!this.#waiting) this.#wait(live);
+  }
+
+  /** In a process that is never idle, the wait for a pause would keep a closed store in memory. */
+  stop(): void {
+    forget(this.#waiting);
   }
 
   #closeYoung(): void {
@@ -87,9 +91,8 @@ export class OpenEntries {
   #wait(live: () => readonly KeyValue[]): void {
     const since = this.#newest;
     const before = performance.eventLoopUtilization();
-    this.#isWaiting = true;
-    later(() => {
-      this.#isWaiting = false;
+    this.#waiting = later(() => {
+      this.#waiting = undefined;
       const isNew = this.#newest > this.#looked;
       const isQuiet = this.#newest === since && performance.eventLoopUtilization(before).utilization < QUIET;
       if (isQuiet) this.#look(live());

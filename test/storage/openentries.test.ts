@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { shareParts } from "../../server/pipeline/share.js";
 import { StoredEntry } from "../../storage/entry.js";
 import { ChangeEvent } from "../../storage/event.js";
@@ -8,7 +8,29 @@ import { OpenEntries } from "../../storage/openentries.js";
 const FORM = { text: (memo: unknown) => JSON.stringify(memo), share: shareParts };
 const labelsOf = (entry: StoredEntry): unknown => (entry.memo as { labels: unknown }).labels;
 
+/** Open entries just above their limit, which wait for a pause. `searches` counts their searches for entries to close. */
+function waitingForPause(): { readonly open: OpenEntries; searches: number } {
+  const waiting = { open: new OpenEntries(100), searches: 0 };
+  const memo = "x".repeat(150);
+  const entry = new StoredEntry("/registry/pods/a", 2, 2, { bytes: JSON.stringify(memo), memo, form: FORM });
+  waiting.open.take([new ChangeEvent("put", entry, undefined)], () => {
+    waiting.searches++;
+    return [entry];
+  });
+  return waiting;
+}
+
+afterEach(() => void vi.useRealTimers());
+
 describe("storage: open entries", () => {
+  it("are searched in a pause, also while a test has fake timers, and not after their store is closed", async () => {
+    const [stopped, going] = [waitingForPause(), waitingForPause()];
+    stopped.open.stop();
+    vi.useFakeTimers();
+    await vi.waitFor(() => expect(going.searches).toBeGreaterThan(0), { timeout: 20_000 });
+    expect(stopped.searches).toBe(0);
+  });
+
   it("stay parsed although no client watches them, unlike entries that cannot be closed", async () => {
     const store = openStore({ file: ":memory:" });
     const forms = { open: FORM, other: undefined, next: undefined };
