@@ -8,6 +8,7 @@ import { forEachInShares, inLaterTurn } from "../server/laterturn.js";
 import { objectOf } from "../server/pipeline/objects.js";
 import type { Store } from "../storage/index.js";
 import { componentStarts, type ControlPlane } from "./controlplane.js";
+import { signal } from "./signal.js";
 import type { ShutdownStack } from "./undo.js";
 
 /** Up to this many pods, a start takes a few seconds, and waits until the controllers have looked at all. */
@@ -32,14 +33,6 @@ export interface LateStart {
   acts(): Promise<void>;
   /** Resolves when all components run and were told of all objects, or when the cluster stops before. */
   started(): Promise<void>;
-}
-
-function signal(): { readonly given: Promise<void>; give(): void } {
-  let give = (): void => {};
-  const given = new Promise<void>((resolve) => {
-    give = resolve;
-  });
-  return { given, give };
 }
 
 function* reads({ store, server }: ControlPlane, resources: readonly string[]): Iterable<unknown> {

@@ -24,6 +24,7 @@ import { publishNodePorts } from "./nodeports.js";
 import { createLateStart, isLargeCluster } from "./latestart.js";
 import { noteFolder } from "./leftovers.js";
 import type { ClusterOptions } from "./options.js";
+import { signal } from "./signal.js";
 import { skippingClock } from "./skipping/clock.js";
 import { removeFolder, temporaryFolder } from "./temporary/index.js";
 import { createUndo, type ShutdownStack } from "./undo.js";
@@ -70,10 +71,7 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
     undo.add(() => saved.catch(() => {}));
     const seed = options.seed ?? randomInt(2 ** 32);
     const audit = options.audit && (await openAudit(options.audit, () => clock.now(), log));
-    let beginEvents = (): void => {};
-    const begun = new Promise<void>((resolve) => {
-      beginEvents = resolve;
-    });
+    const { given: begun, give: beginEvents } = signal();
     // an import waits for controllers: for definitions to be established, and for the accounts of new namespaces
     const late = isLargeCluster(store) && brought.found.length === 0 ? createLateStart(store, begun, undo) : undefined;
     const plane = createControlPlane(
