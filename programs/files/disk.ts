@@ -77,7 +77,7 @@ class DiskRoot {
   constructor(
     readonly folder: string,
     /** Tells this folder from a later one with the same name. */
-    readonly identity: string,
+    readonly identity: Pick<Stats, "ino" | "birthtimeMs">,
     /** The file beside the folder that records owners and modes. */
     private readonly journal: string,
     readonly now: () => number,
@@ -466,10 +466,10 @@ export class Disks {
 
   private disk(group: string, name: string): DiskRoot {
     const key = join(group, name);
-    const { identity, isNew } = this.folder(key);
+    const { stats, isNew } = this.folder(key);
     const known = this.known.get(key)?.deref();
-    if (known?.identity === identity) return known;
-    const disk = new DiskRoot(join(this.root, key), identity, join(this.root, group, journalOf(name)), this.now);
+    if (known && this.isSameFolder(known.identity, stats)) return known;
+    const disk = new DiskRoot(join(this.root, key), stats, join(this.root, group, journalOf(name)), this.now);
     // the folder was removed and made again
     if (isNew || known) disk.owners.clear();
     this.known.set(key, new WeakRef(disk));
@@ -477,15 +477,20 @@ export class Disks {
     return disk;
   }
 
-  private folder(path: string): { readonly identity: string; readonly isNew: boolean } {
+  private isSameFolder(before: DiskRoot["identity"], now: Stats): boolean {
+    if (before.ino !== now.ino) return false;
+    if (before.birthtimeMs === now.birthtimeMs) return true;
+    // A new folder can get the inode of the last one. But some file systems have no birth time, and report the time of the last change instead.
+    const root = look(this.root);
+    return root?.birthtimeMs === root?.ctimeMs;
+  }
+
+  private folder(path: string): { readonly stats: Stats; readonly isNew: boolean } {
     const at = join(this.root, path);
     const found = look(at);
     if (!found) ask(() => mkdirSync(at, 0o755));
     const stats = found ?? look(at);
     if (!stats?.isDirectory()) throw new SystemError("ENOTDIR");
-    // A new folder can get the inode of the last one. Some machines have no birth time, and give the time of the last change instead.
-    const root = look(this.root);
-    const knowsBirth = root?.birthtimeMs !== root?.ctimeMs;
-    return { identity: knowsBirth ? `${stats.ino} ${stats.birthtimeMs}` : `${stats.ino}`, isNew: !found };
+    return { stats, isNew: !found };
   }
 }
