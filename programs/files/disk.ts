@@ -488,7 +488,8 @@ export class Disks {
   private folder(path: string): { readonly stats: Stats; readonly isNew: boolean } {
     const at = join(this.root, path);
     const found = look(at);
-    if (!found) ask(() => mkdirSync(at, 0o755));
+    // Recursive, because the state folder of a fork does not exist until it is first used.
+    if (!found) ask(() => mkdirSync(at, { recursive: true, mode: 0o755 }));
     const stats = found ?? look(at);
     if (!stats?.isDirectory()) throw new SystemError("ENOTDIR");
     return { stats, isNew: !found };
