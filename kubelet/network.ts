@@ -7,10 +7,10 @@ import { createSubnets } from "./subnets.js";
 export interface AddressAllocator {
   /** The node's own address; it stays the same while the node exists. */
   nodeIP(node: string): string;
-  /** The node's /24 for its pods: `wanted`, its spec.podCIDR, where that is free. */
-  podCIDR(node: string, wanted?: string): string;
-  /** The pod's address; later calls return the same one. */
-  allocate(node: string, podUID: string): string;
+  /** The node's /24 for its pods: `wanted`, its spec.podCIDR, where that is free. Undefined: no subnet is left. */
+  podCIDR(node: string, wanted?: string): string | undefined;
+  /** The pod's address; later calls return the same one. Undefined: the node's subnets are full, and no other is left. */
+  allocate(node: string, podUID: string): string | undefined;
   /** Marks a pod's address as used, so that it is not given to another pod after a restart. */
   adopt(podUID: string, ip: string): void;
   /** Marks a node's address as used. */
@@ -67,16 +67,14 @@ export function createNetwork(services?: string): AddressAllocator {
     subnets.set(node, [...(subnets.get(node) ?? []), subnet]);
     return subnet;
   };
-  const nextSubnet = (node: string): string => {
+  const nextSubnet = (node: string): string | undefined => {
     const number = freeSubnets.take();
     if (number < ranges.count) return addSubnet(node, ranges.prefixOf(number));
     freeSubnets.release(number);
-    throw new Error(`no free /24 in 10.0.0.0/8 for node ${node}`);
+    return undefined;
   };
-  const subnetsOf = (node: string): string[] => {
-    if (!subnets.has(node)) nextSubnet(node);
-    return subnets.get(node) as string[];
-  };
+  /** The node's subnet with this index. The index after its last subnet adds one. */
+  const subnetOf = (node: string, index: number): string | undefined => subnets.get(node)?.[index] ?? nextSubnet(node);
   /** Whether the node can have this network. Controller managers may take networks for pods that mockube itself would never choose. */
   const claim = (prefix: string): boolean => {
     const number = ranges.numberOf(prefix);
@@ -110,17 +108,19 @@ export function createNetwork(services?: string): AddressAllocator {
     podCIDR(node, wanted) {
       const prefix = wanted?.endsWith(".0/24") ? wanted.slice(0, -".0/24".length) : undefined;
       if (prefix !== undefined && !subnets.has(node) && claim(prefix)) addSubnet(node, prefix);
-      return `${subnetsOf(node)[0]}.0/24`;
+      const first = subnetOf(node, 0);
+      return first && `${first}.0/24`;
     },
     allocate(node, podUID) {
       const known = byPod.get(podUID);
       if (known) return known;
       let ip: string | undefined;
-      for (const subnet of subnetsOf(node)) {
+      // A subnet that is new to the node can already be full: pods keep their addresses across a restart, and after their node is deleted.
+      for (let index = 0; ip === undefined; index++) {
+        const subnet = subnetOf(node, index);
+        if (subnet === undefined) return undefined;
         ip = freeIn(subnet);
-        if (ip) break;
       }
-      ip ??= freeIn(nextSubnet(node)) as string;
       byPod.set(podUID, ip);
       taken.set(ip, podUID);
       return ip;

@@ -73,7 +73,7 @@ export function createWorld(
     const { nodeName = "", hostNetwork } = pod.spec;
     const hostIP = network.nodeIP(nodeName);
     const podIP = hostNetwork ? hostIP : network.allocate(nodeName, pod.metadata.uid ?? "");
-    return { ...pod, status: { ...pod.status, hostIP, hostIPs: [{ ip: hostIP }], podIP, podIPs: [{ ip: podIP }] } };
+    return { ...pod, status: { ...pod.status, hostIP, hostIPs: [{ ip: hostIP }], ...(podIP && { podIP, podIPs: [{ ip: podIP }] }) } };
   };
 
   class Around implements PodEnvironment {

@@ -65,7 +65,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   const adopt = ({ metadata: { name = "" }, spec, status }: Node): void => {
     const podCIDR = network.podCIDR(name, spec?.podCIDR);
     // Processes that share a cluster do not know each other's addresses. The first one of its pods' network belongs to no other node.
-    const known = reach ? gatewayOf(podCIDR) : internalAddress({ status });
+    const known = reach ? podCIDR && gatewayOf(podCIDR) : internalAddress({ status });
     if (known) network.adoptNode(name, known);
   };
 

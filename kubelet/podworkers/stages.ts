@@ -8,6 +8,7 @@ import { ENDING } from "../runtimemanager/ending.js";
 import { REPLACING } from "../runtimemanager/replacing.js";
 import { RETRYING } from "../runtimemanager/retrying.js";
 import { RUNNING } from "../runtimemanager/running.js";
+import { SANDBOX } from "../runtimemanager/sandbox.js";
 import { startPodContainer } from "../runtimemanager/starting.js";
 import { STOPPING } from "../runtimemanager/stopping.js";
 import { backedOff, startable } from "../runtimemanager/turns.js";
@@ -46,17 +47,7 @@ const STARTING: readonly PodStage[] = [
   },
   ...MOUNTING,
   PREPARING,
-  {
-    name: "sandbox ready",
-    match: ({ runtime }) => runtime.mounted && !runtime.sandbox,
-    duration: () => ({ brisk: 300, real: 800 }),
-    apply: ({ pod, runtime, runtimes }) => {
-      const ip = runtimes.address(pod);
-      runtime.ip = ip;
-      runtime.sandbox = { ip, running: true };
-      return [];
-    },
-  },
+  SANDBOX,
   ANEW,
   {
     name: "containers started",

@@ -183,6 +183,8 @@ export function whyPod(facts: WhyFacts): DecisionStatement[] {
       const next = runtime.mounting && { what: say`next try`, at: runtime.mounting.retryAt };
       return { about, state, since, because: say`its volume ${volume} cannot be mounted: ${message}`, unblocks: remedy(message), ...(next ? { next } : {}) };
     });
+  if (!runtime.sandbox && runtime.sandboxRetryAt !== undefined)
+    return [{ about, state, since, because: say`its node has no free pod IP`, next: { what: say`next try`, at: runtime.sandboxRetryAt } }];
   const inits = runtime.containers.filter((c) => c.role !== "main");
   const turn = inits.find((c) => (c.role === "sidecar" ? !c.started : !c.ready));
   const looked = turn ? [turn] : runtime.containers.filter((c) => c.role !== "init");

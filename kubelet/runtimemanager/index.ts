@@ -45,8 +45,8 @@ export interface RuntimeManager extends RunningController {
   mountFault(pod: Pod, c: ContainerRuntime): string | undefined;
   /** Why the pod is evicted for its disk usage; undefined when it can stay. */
   excess(pod: Pod, runtime: PodRuntime): string | undefined;
-  /** The pod's address: one of its own, or the node's with `hostNetwork`. */
-  address(pod: Pod): string;
+  /** The pod's address: one of its own, or the node's with `hostNetwork`. Undefined: none is left. */
+  address(pod: Pod): string | undefined;
   /** The pod is deleted. */
   forget(pod: Pod): void;
 }

@@ -114,6 +114,8 @@ export interface PodRuntime {
   mounting?: { readonly failures: number; readonly retryAt: number };
   /** When the pod's devices are tried next after a failure, in milliseconds. */
   preparesAt?: number;
+  /** When the sandbox is tried again after no address was left for it, in milliseconds. */
+  sandboxRetryAt?: number;
 }
 
 /** The statuses of all containers of the pod, as the API has them. */
