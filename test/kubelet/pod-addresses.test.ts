@@ -1,0 +1,73 @@
+import { describe, expect, it } from "vitest";
+import { NODES, PODS } from "../../controllers/runtime/api.js";
+import { createKubelet, defaultNodes } from "../../kubelet/index.js";
+import { createNetwork } from "../../kubelet/network.js";
+import { World } from "./world.js";
+
+/** Pod IPs in one /24. */
+const HOSTS = 253;
+/** Services take all of 10.0.0.0/8, which leaves the 256 subnets of 10.244.0.0/16 for pods. */
+const ALL_OF_TEN = "10.0.0.0/8";
+
+const addPod = (world: World, name: string, nodeName = "node-0", status: object = { phase: "Pending", conditions: [] }) =>
+  world.add(PODS, { metadata: { name, namespace: "default" }, spec: { nodeName, containers: [{ name: "c", image: "i:1" }] }, status });
+const statusOf = (world: World, name: string) => world.store(PODS).get("default", name)?.status;
+
+describe("pod IPs", () => {
+  it("are unique after a restart of a kubelet whose pods fill several subnets", async () => {
+    const world = new World();
+    const first = createKubelet({ pace: "instant" }).start(world.ctx);
+    await world.add(NODES, defaultNodes(1)[0]);
+    await world.settle();
+    first.stop();
+    const network = createNetwork();
+    for (let i = 0; i < 2 * HOSTS + 1; i++) await addPod(world, `old-${i}`, "node-0", { phase: "Succeeded", podIP: network.allocate("node-0", `${i}`) });
+
+    const second = createKubelet({ pace: "instant" }).start(world.ctx);
+    await addPod(world, "new");
+    await world.settle();
+    second.stop();
+    expect(statusOf(world, "new")).toMatchObject({ phase: "Running", podIP: "10.244.2.3" });
+  });
+
+  it("skip a subnet that the pods of a deleted node still fill", () => {
+    const network = createNetwork();
+    for (let i = 0; i < 2 * HOSTS; i++) network.allocate("deleted", `${i}`);
+    network.releaseNode("deleted");
+    expect(network.allocate("new", "pod")).toBe("10.244.2.2");
+  });
+
+  it("are given to a pod that was stored as Running without one", async () => {
+    const world = new World();
+    const startedAt = "2025-01-01T00:00:00Z";
+    await world.add(NODES, defaultNodes(1)[0]);
+    const containerStatuses = [{ name: "c", ready: true, started: true, state: { running: { startedAt } } }];
+    await addPod(world, "p", "node-0", { phase: "Running", startTime: startedAt, containerStatuses });
+    const kubelet = createKubelet({ pace: "instant" }).start(world.ctx);
+    await world.settle();
+    kubelet.stop();
+    expect(statusOf(world, "p")).toMatchObject({ phase: "Running", podIP: "10.244.0.2" });
+  });
+
+  it("can run out: the pod stays Pending with a warning, and starts when a subnet is free", async () => {
+    const world = new World();
+    const kubelet = createKubelet({ pace: "instant", clusterIPs: ALL_OF_TEN }).start(world.ctx);
+    for (const node of defaultNodes(256, ALL_OF_TEN)) await world.add(NODES, node);
+    await world.settle();
+    await world.add(NODES, { metadata: { name: "extra" }, spec: {} });
+    await world.settle();
+    await addPod(world, "p", "extra");
+    await world.settle();
+
+    const waiting = statusOf(world, "p");
+    expect(waiting).toMatchObject({ phase: "Pending", containerStatuses: [{ ready: false, state: { waiting: { reason: "ContainerCreating" } } }] });
+    expect(waiting.podIP).toBeUndefined();
+    const warnings = world.events.filter(({ about, type }) => about === "Pod/p" && type === "Warning");
+    expect(warnings).toMatchObject([{ reason: "FailedCreatePodSandBox", message: expect.stringContaining("no IP addresses available") }]);
+
+    await world.ctx.client.resource(NODES).delete("", "node-7");
+    await world.pass(10_000);
+    kubelet.stop();
+    expect(statusOf(world, "p")).toMatchObject({ phase: "Running", podIP: "10.244.7.2" });
+  });
+});
