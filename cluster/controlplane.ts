@@ -6,6 +6,7 @@ import { type Client, createClient, createInformers, type Informers } from "../c
 import { Heartbeats } from "../controllers/runtime/heartbeats.js";
 import { createActivity } from "../controllers/runtime/activity.js";
 import { type ManualClock, systemClock } from "../controllers/runtime/clock.js";
+import { isSteady } from "../controllers/runtime/steady-clock.js";
 import { createContext } from "../controllers/runtime/context.js";
 import { createJournal } from "../controllers/runtime/journal.js";
 import type { Clock, Controller, ControllerContext, RunningController } from "../controllers/runtime/types.js";
@@ -137,12 +138,17 @@ const BRISK_RETRY_MS = 1000;
 
 export const isManual = (clock: Clock): clock is ManualClock => "advance" in clock;
 
+const MACHINE_TIME = { now: () => systemClock.now(), at: () => systemClock.now() };
+
 /**
  * The time by which credentials expire: the machine's if the cluster's clock skips, because otherwise they would expire at once. `at` converts a moment of the
  * cluster's clock.
  */
 const datedBy = (clock: Clock): { now(): number; at(moment: number): number } =>
-  isSkipping(clock) ? { now: systemClock.now, at: systemClock.now } : { now: () => clock.now(), at: (moment) => moment };
+  isSkipping(clock) ? MACHINE_TIME : { now: () => clock.now(), at: (moment) => moment };
+
+/** TLS peers check certificates by the machine's clock, which is behind a steady clock after it was set back. */
+const certificateTime = (clock: Clock): ReturnType<typeof datedBy> => (isSteady(clock) ? MACHINE_TIME : datedBy(clock));
 
 /** In the bundle, this module and the script are in neighbouring folders of dist. When mockube runs from its sources, there is no such script. */
 function replicaScript(): string | undefined {
@@ -187,7 +193,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
     sortsEventsAfter: own.late && wake(),
     random,
     uid: () => uuidFrom(random),
-    authenticator: authenticatorOf(common, own, tokens, dated.now),
+    authenticator: authenticatorOf(common, own, tokens, certificateTime(clock).now),
     tokens,
     kubernetesVersion: common.release.version,
     authorization: options.authorization,
@@ -289,7 +295,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
     undo,
     user(wanted) {
       if (!common.signs) throw badRequest("this cluster has no certificate authority of its own");
-      return createCredential(credentials.certificates.ca, wanted, dated.now());
+      return createCredential(credentials.certificates.ca, wanted, certificateTime(clock).now());
     },
   };
   return plane;
@@ -311,7 +317,7 @@ export function* componentStarts(plane: ControlPlane): Iterable<ComponentStart> 
   plane.acting = acting;
   const { ranges, runs, environment, credentials } = common;
   const { ca } = credentials.certificates;
-  const dated = datedBy(context.clock);
+  const dated = certificateTime(context.clock);
   const running: RunningController[] = [];
   acting.add(() => running.reverse().map((r) => r.stop()));
   const startOf = (component: Controller): ComponentStart => ({ readsAll: component.readsAll, start: () => void running.push(component.start(context)) });

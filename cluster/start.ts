@@ -2,7 +2,8 @@ import { randomInt } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { createClient } from "../client/index.js";
-import { manualClock, systemClock } from "../controllers/runtime/clock.js";
+import { manualClock } from "../controllers/runtime/clock.js";
+import { steadyClock } from "../controllers/runtime/steady-clock.js";
 import type { Clock } from "../controllers/runtime/types.js";
 import { DEFAULT_COREFILE, defaultCorefile } from "../dns/corefile/default.js";
 import { event } from "../kinds/core/event/index.js";
@@ -170,5 +171,5 @@ async function clockOf(wanted: NonNullable<ClusterOptions["clock"]>, kept: Clock
     throw new Error(
       `it is ${new Date(saved).toISOString()} in this cluster, which is later than here: its clock was moved ahead. Start it with the clock "manual" or "skipping" (--clock)`,
     );
-  return systemClock;
+  return steadyClock();
 }

@@ -18,7 +18,7 @@ export interface CodeGuard {
   blame(address: string): void;
 }
 
-export function createCodeGuard(now: () => number = Date.now): CodeGuard {
+export function createCodeGuard(now: () => number = () => performance.now()): CodeGuard {
   /** The time at which the tries of an address are all there again. */
   const full = new Map<string, number>();
   const budgetOf = (address: string): Budget => (address === EVERYWHERE ? ALL : ADDRESS);

@@ -83,14 +83,14 @@ const revisionOf = async ({ api }: CheckContext): Promise<string> => (await api.
  */
 export async function failuresOf(step: StepDefinition, place: CheckContext, patienceMs: number, stillMs?: number): Promise<readonly CheckFailure[]> {
   const { desk } = place;
-  const deadline = Date.now() + patienceMs;
+  const deadline = performance.now() + patienceMs;
   let last = { revision: "", since: 0 };
-  for (let pause = SHORTEST_PAUSE_MS; Date.now() < deadline; pause = Math.min(1.5 * pause, LONGEST_PAUSE_MS)) {
+  for (let pause = SHORTEST_PAUSE_MS; performance.now() < deadline; pause = Math.min(1.5 * pause, LONGEST_PAUSE_MS)) {
     if (await inTurnAt(desk, () => isDone(step, place))) return [];
     if (stillMs !== undefined) {
       const revision = await revisionOf(place);
-      if (revision !== last.revision) last = { revision, since: Date.now() };
-      else if (Date.now() - last.since >= stillMs) break;
+      if (revision !== last.revision) last = { revision, since: performance.now() };
+      else if (performance.now() - last.since >= stillMs) break;
     }
     await sleep(pause);
   }

@@ -22,7 +22,7 @@ export async function changeKubeconfig(file: string, change: (text: string) => s
   // a pipe or a device is written to directly, because it must not be replaced by a file
   if (found && !found.isFile()) return fs.writeFileSync(target, await change(""));
   if (found) fs.accessSync(target, fs.constants.R_OK | fs.constants.W_OK);
-  for (const deadline = Date.now() + LOCK_WAIT_MS; ; ) {
+  for (const deadline = performance.now() + LOCK_WAIT_MS; ; ) {
     const old = read(target);
     const next = await change(textOf(file, old));
     if (next === old.toString()) return;
@@ -114,7 +114,7 @@ async function underLock<T>(files: readonly string[], deadline: number, action: 
     } catch (error) {
       const { code, path: lock } = error as NodeJS.ErrnoException;
       if (code !== "EEXIST") throw error;
-      if (Date.now() > deadline) throw new KubeconfigError(`${files[0]} is being changed by another program; if there is none, delete ${lock}`);
+      if (performance.now() > deadline) throw new KubeconfigError(`${files[0]} is being changed by another program; if there is none, delete ${lock}`);
     } finally {
       // another program that waited for the lock may have removed the folder
       for (const lock of taken) fs.rmSync(lock, { force: true });

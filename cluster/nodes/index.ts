@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createRemoteClient, createRemoteInformers } from "../../client/remote/index.js";
 import { type As, NODES, type Node, PODS, type Pod, SERVICES } from "../../controllers/runtime/api.js";
 import { createActivity } from "../../controllers/runtime/activity.js";
-import { systemClock } from "../../controllers/runtime/clock.js";
+import { steadyClock } from "../../controllers/runtime/steady-clock.js";
 import { createContext, silentLog } from "../../controllers/runtime/context.js";
 import { createJournal } from "../../controllers/runtime/journal.js";
 import type { Log } from "../../controllers/runtime/types.js";
@@ -77,7 +77,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
   const { access, folder, log = silentLog, storageClass, onProgress: progress = () => {}, pace = "brisk", images = "known" } = options;
   const undo = createUndo();
   try {
-    const clock = systemClock;
+    const clock = steadyClock();
     const server = remoteServer(access);
     undo.add(() => server.close());
     const isOnSimulated = ({ spec }: Pod): boolean => {

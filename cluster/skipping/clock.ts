@@ -1,4 +1,5 @@
-import { type ManualClock, manualClock, systemClock } from "../../controllers/runtime/clock.js";
+import { type ManualClock, manualClock } from "../../controllers/runtime/clock.js";
+import { steadyClock } from "../../controllers/runtime/steady-clock.js";
 import type { Timer } from "../../controllers/runtime/types.js";
 import { createGuests, type Guests } from "./guests.js";
 
@@ -15,16 +16,17 @@ export const isSkipping = (clock: object): clock is SkippingClock => "guests" in
 
 /** `start` in milliseconds since the epoch. */
 export function skippingClock(start: number): SkippingClock {
+  const machine = steadyClock();
   // its time stays at the last timer that has run
   const timers = manualClock(start);
-  let ahead = start - systemClock.now();
+  let ahead = start - machine.now();
   /** The number of current leaps: `advance` may be called while the clock skips. */
   let leaps = 0;
   let stopped = false;
   let changed = (): void => {};
   let next: { readonly due: number; readonly timer: Timer } | undefined;
 
-  const now = (): number => Math.max(timers.now(), systemClock.now() + ahead);
+  const now = (): number => Math.max(timers.now(), machine.now() + ahead);
   const runDue = (): void => {
     next = undefined;
     if (leaps > 0) return;
@@ -35,11 +37,11 @@ export function skippingClock(start: number): SkippingClock {
   const arm = (): void => {
     const due = timers.next();
     if (stopped || due === undefined || (next && next.due <= due)) return;
-    systemClock.clearTimeout(next?.timer);
-    next = { due, timer: systemClock.setTimeout(runDue, due - now()) };
+    machine.clearTimeout(next?.timer);
+    next = { due, timer: machine.setTimeout(runDue, due - now()) };
   };
   const rearm = (): void => {
-    systemClock.clearTimeout(next?.timer);
+    machine.clearTimeout(next?.timer);
     next = undefined;
     arm();
   };
@@ -55,12 +57,12 @@ export function skippingClock(start: number): SkippingClock {
     advance(ms) {
       const until = now() + Math.max(ms, 0);
       timers.advance(until - timers.now());
-      ahead = Math.max(ahead, until - systemClock.now());
+      ahead = Math.max(ahead, until - machine.now());
       rearm();
     },
     async leap(to, rest) {
       leaps++;
-      ahead = Math.max(ahead, to - systemClock.now());
+      ahead = Math.max(ahead, to - machine.now());
       for (let due = timers.next(); !stopped && due !== undefined && due <= to; due = timers.next()) {
         timers.advance(due - timers.now());
         await rest();
@@ -79,7 +81,7 @@ export function skippingClock(start: number): SkippingClock {
     },
     stop() {
       stopped = true;
-      systemClock.clearTimeout(next?.timer);
+      machine.clearTimeout(next?.timer);
     },
   };
 }

@@ -41,15 +41,15 @@ export function createGuests(onChange: () => void): Guests {
   const looking = new Map<Socket, number>();
   let isReady = (): boolean => true;
   let connections = 0;
-  let lastAsked = Date.now();
+  let lastAsked = performance.now();
   const ask = (): void => {
-    lastAsked = Date.now();
+    lastAsked = performance.now();
     onChange();
   };
   return {
     get areAsking() {
       for (const response of waiting) if (response.headersSent) waiting.delete(response);
-      for (const [socket, until] of looking) if (socket.destroyed || until < Date.now()) looking.delete(socket);
+      for (const [socket, until] of looking) if (socket.destroyed || until < performance.now()) looking.delete(socket);
       return !isReady() || waiting.size + inside.size + looking.size > 0;
     },
     get areThere() {
@@ -67,7 +67,7 @@ export function createGuests(onChange: () => void): Guests {
       });
       // before the server's own listener, which may answer at once
       server.prependListener("request", ({ method, url = "", socket }: IncomingMessage, response: ServerResponse) => {
-        if (method === "DELETE" && NAMED_POD.test(url)) looking.set(socket, Date.now() + LOOK_MS);
+        if (method === "DELETE" && NAMED_POD.test(url)) looking.set(socket, performance.now() + LOOK_MS);
         else if (WATCH.test(url)) looking.delete(socket);
         if (!PATIENT.test(url)) waiting.add(response);
         response.once("close", () => {

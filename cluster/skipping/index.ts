@@ -29,7 +29,7 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
   let wake = (): void => {};
   const { guests } = clock;
   const watcher = followChanges(store, () => {
-    lastChange = Date.now();
+    lastChange = performance.now();
   });
   clock.onChange(() => wake());
 
@@ -48,7 +48,7 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
     clearTimeout(limit);
   };
   const moment = (): Moment => ({
-    now: Date.now(),
+    now: performance.now(),
     dueIn: (clock.wanted() ?? Number.POSITIVE_INFINITY) - clock.now(),
     isAsked: guests.areAsking,
     isWatched: guests.areThere,
@@ -71,7 +71,7 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
       await kept;
       if (stopped) return;
       leaps = guests.lastAsked > lastLeap ? 1 : leaps + 1;
-      lastLeap = Date.now();
+      lastLeap = performance.now();
       await clock.leap(to, rest);
     }
   };

@@ -1,4 +1,4 @@
-/** The state when the control plane is idle. Times are the machine's, in milliseconds. */
+/** The state when the control plane is idle. Times are those of `performance.now()`. */
 export interface Moment {
   readonly now: number;
   /** The time until the next timer that a client may wait for; infinite if there is none. */

@@ -25,7 +25,7 @@ export function observe(node: Node, lease: KubeObject | boolean | undefined, sav
   const ready = readyCondition(node);
   const renewTime: string | undefined = lease === true ? new Date(now).toISOString() : lease ? lease.spec?.renewTime : undefined;
   const renewed = renewTime !== undefined && (saved?.renewTime === undefined || (parseTime(renewTime) ?? 0) > (parseTime(saved.renewTime) ?? 0));
-  const news = renewed || (ready && (!saved?.reported || saved.heartbeat !== ready.lastHeartbeatTime));
+  const news = lease === true || renewed || (ready && (!saved?.reported || saved.heartbeat !== ready.lastHeartbeatTime));
   const before = saved?.probe ?? (ready ? now : (parseTime(node.metadata.creationTimestamp) ?? now));
   return {
     probe: news ? now : before,

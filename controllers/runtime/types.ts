@@ -16,7 +16,7 @@ export type Repeats = "periodic" | "scheduled";
 
 /** The source of all time. Tests stop it and move it, so no controller may use Date or the global timers. */
 export interface Clock {
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the epoch. Deadlines are computed from it, so it must not go back: `steadyClock` wraps a clock that may. */
   now(): number;
   /** `repeats`: the timer repeats, and does not count as work that is left. */
   setTimeout(run: () => void, ms: number, repeats?: Repeats): Timer;

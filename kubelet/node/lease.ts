@@ -63,7 +63,9 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
 
   const isDue = (name: string): boolean => {
     const renewed = Date.parse(leaseOf(name)?.spec?.renewTime ?? "");
-    return !(ctx.clock.now() - renewed < renewMs);
+    const age = ctx.clock.now() - renewed;
+    // a renewal from the future was stored before a restart on a clock that was set back
+    return !(age >= 0 && age < renewMs);
   };
   const renewAll = async (): Promise<void> => {
     const due = [...running].filter(isDue).flatMap((name) => nodes.get("", name) ?? []);

@@ -82,6 +82,14 @@ describe("a node", () => {
     expect(lease().renewTime).toBe(at(30));
     running.stop();
   });
+  it("renews a lease from the future, as it finds one after a restart on a clock that was set back", async () => {
+    const { world, lease, running } = await clusterWith();
+    await world.ctx.client.resource(LEASES).modify("kube-node-lease", "n", (now) => ({ ...now, spec: { ...now.spec, renewTime: at(59) } }));
+    await world.pass(10_000);
+    await world.ctx.heartbeats.renew();
+    expect(lease().renewTime).toBe(at(10));
+    running.stop();
+  });
   it("leaves the time of its stop in the lease", async () => {
     const { world, lease, running } = await clusterWith();
     expect(world.ctx.heartbeats.isBeating("n")).toBe(true);

@@ -96,7 +96,7 @@ export function createUpstream(endpoint: UpstreamAddress, options: UpstreamOptio
       if (!one) return undefined;
       clearTimeout(one.timer);
       one.channel.onEnd = () => {};
-      if (options.maxAge === 0 || Date.now() - one.opened <= options.maxAge) return one;
+      if (options.maxAge === 0 || performance.now() - one.opened <= options.maxAge) return one;
       one.channel.close();
     }
   };
@@ -111,7 +111,7 @@ export function createUpstream(endpoint: UpstreamAddress, options: UpstreamOptio
         const channel = kept?.channel ?? (await (protocol === "udp" ? openUdp(endpoint) : openTcp(endpoint, DIAL_MS)));
         try {
           const reading = await answerOf(channel, message, `read ${protocol} ${address}`, options);
-          keep(protocol, channel, kept?.opened ?? Date.now());
+          keep(protocol, channel, kept?.opened ?? performance.now());
           return reading;
         } catch (error) {
           // the other side may close unused channels at any time, so this is not a failure of the server

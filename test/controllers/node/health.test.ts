@@ -20,6 +20,7 @@ describe("node health: when there was news", () => {
     ["an older renewal is not news", node(ready("True")), lease("2025-01-01T00:00:00.000000Z"), saved, saved.probe],
     ["a renewal", node(ready("True")), lease("2025-01-01T00:00:20.000000Z"), saved, now],
     ["a kubelet that need not renew", node(ready("True")), true, saved, now],
+    ["such a kubelet, with a lease from the future", node(ready("True")), true, { ...saved, renewTime: "2025-01-01T01:00:00.000000Z" }, now],
     ["a heartbeat", node(ready("True", "2025-01-01T00:00:20Z")), undefined, saved, now],
     ["a first report", node(ready("True")), undefined, { probe: T0, reported: false }, now],
     ["a lease of one that never reported", node(undefined), lease("2025-01-01T00:00:10.000000Z"), undefined, now],
