@@ -7,7 +7,8 @@ import type { ClusterIdentity } from "./common.js";
 import type { ControlPlane } from "./controlplane.js";
 import type { AddFault } from "./faults.js";
 import { forkOf } from "./fork/index.js";
-import { restore, type Snapshot, snapshotOf } from "./fork/snapshot.js";
+import { type Snapshot, snapshotOf } from "./fork/snapshot.js";
+import { restore } from "./snapshots/restore.js";
 import type { EtcdPort } from "./etcd/port.js";
 import type { IngressPorts } from "./ingress/index.js";
 import { type Connection, fileOf, kubeconfigText, offerFile, type Placed, userKubeconfig } from "./kubeconfig/index.js";
@@ -171,7 +172,7 @@ export function clusterOf(plane: ControlPlane, { port, asked, ...rest }: Cluster
       checkNone("fork", given);
       return forkOf(plane);
     },
-    snapshot: async () => snapshotOf(plane),
+    snapshot: () => snapshotOf(plane),
     restore: (snapshot) => restore(plane, snapshot),
   };
 }

@@ -118,6 +118,10 @@ export interface ControlPlane extends ControlPlaneState {
   acting: ShutdownStack | undefined;
   /** Lets one restore of a snapshot wait for the other. */
   readonly restoring: InTurn;
+  /** Set while a restore has replaced the files but not yet the objects. Forks and snapshots wait for it. */
+  swapping?: Promise<void> | undefined;
+  /** Why the controllers and the kubelets are stopped for good. The cluster is not ready then. */
+  halted?: Error;
   /** Stops everything. */
   readonly undo: ShutdownStack;
   user(wanted: UserOptions): Credential;

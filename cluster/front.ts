@@ -30,7 +30,7 @@ export function frontOf(plane: ControlPlane, port: () => number, ready: () => bo
     clock: systemClock,
     // a client cannot connect to 0.0.0.0 or ::, so a real address is given
     address: (socket) => `${isInner(socket) ? API_ADDRESS : urlHost(host)}:${port()}`,
-    ready,
+    ready: () => ready() && !plane.halted,
     flags: () => ({
       ...apiServerFlags(address(), options.authorization ?? "RBAC", ranges, tokens.issuers, options.clientCaFile),
       ...(common.signs ? FRONT_PROXY_FLAGS : {}),

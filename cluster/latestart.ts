@@ -91,7 +91,10 @@ export function createLateStart(store: Store, ready: Promise<void>, undo: Shutdo
       activity.begin();
       void ready
         .then(() => run(plane))
-        .catch((error: unknown) => plane.common.log.error({ error: String(error) }, "not all controllers have started"))
+        .catch((error: Error) => {
+          plane.halted = error;
+          plane.common.log.error({ error: String(error) }, "not all controllers have started");
+        })
         .finally(() => {
           activity.end();
           finish();

@@ -74,6 +74,8 @@ export interface Pods {
   bind(hear: (message: Uint8Array) => void): Datagrams;
   /** Lets `find` choose the programs of containers that start from now on, until the returned function is called. */
   standIn(find: FindStandIn): () => void;
+  /** Drops what is cached about the folders of volumes, pods and nodes, because they were replaced. */
+  forgetDisks(): void;
   stop(): void;
 }
 
@@ -192,5 +194,13 @@ export function createPods({
     network.stop();
     logs.stop();
   };
-  return { kubelet, serving: running, server: kubelets.of, bind: (hear) => containers.bind(API_ADDRESS, hear), standIn, stop };
+  return {
+    kubelet,
+    serving: running,
+    server: kubelets.of,
+    bind: (hear) => containers.bind(API_ADDRESS, hear),
+    standIn,
+    forgetDisks: containers.forgetDisks,
+    stop,
+  };
 }

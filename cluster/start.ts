@@ -27,6 +27,7 @@ import { noteFolder } from "./leftovers.js";
 import type { ClusterOptions } from "./options.js";
 import { signal } from "./signal.js";
 import { skippingClock } from "./skipping/clock.js";
+import { removeStaging, rollBackFiles } from "./snapshots/staging.js";
 import { removeFolder, temporaryFolder } from "./temporary/index.js";
 import { createUndo, type ShutdownStack } from "./undo.js";
 import { keepVersion, versionFor } from "./versionfile.js";
@@ -58,6 +59,11 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
     const store = openStore({ file, fsync: options.fsync, seldomRead: storagePrefix(event), onNotice });
     undo.add(() => store.close());
     if (store.count("") === 0) cleanUp = leftovers;
+    if (folder) {
+      // finishes a restore during which the last process was killed
+      rollBackFiles(folder, store);
+      await removeStaging(folder, store).catch((error) => onNotice(`the staging folder of a restore was not removed: ${error.message}`));
+    }
     if (folder) keepVersion(folder, options.kubernetesVersion);
     if (options.fromSnapshot !== undefined) {
       const { restoreSnapshot } = await import("./etcd/restore.js");

@@ -235,6 +235,8 @@ export interface Containers {
   start(config: ContainerConfig): RunningContainer;
   /** How many bytes are in a folder on the machine's disk that containers have as a volume. */
   used(folder: string): number;
+  /** Drops what is cached about such folders, because they were replaced while no container ran. */
+  forgetDisks(): void;
   /**
    * Connects to a port of a pod. `from`: the client's address; when absent, the connection comes from within the pod. Errors: SystemError ECONNREFUSED,
    * EHOSTUNREACH.

@@ -41,7 +41,7 @@ const nobody: KernelOptions["work"] = { begin() {}, end() {} };
 export function createContainers({ time, state, ask, serveNames, work = nobody, programs, laptop, ...network }: ContainersOptions): Containers {
   const wires = new Wires(network);
   const turns = new ProgramTurns();
-  const disks = new Disks(state, () => time.now());
+  let disks = new Disks(state, () => time.now());
   const numbers = new SharedNumbers(() => time.now());
   const own = programs && ownImages(programs);
   const machine = laptop && laptopImage(laptop);
@@ -67,6 +67,9 @@ export function createContainers({ time, state, ask, serveNames, work = nobody, 
       return startContainer(config, imageOf, { time, turns, work: patient(work), network: own }, disks, numbers);
     },
     used: (folder) => disks.used(folder),
+    forgetDisks() {
+      disks = new Disks(state, () => time.now());
+    },
     connect: (address, port, from) => wires.connect(address, port, from),
     dial: (address, port, from) => wires.dial(address, port, from),
     bind: (address, hear) => wires.bind(address, hear),

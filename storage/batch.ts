@@ -79,6 +79,8 @@ class WriteDraft implements Draft {
   readonly read = { keys: [] as string[], prefixes: [] as string[] };
   /** The changes of this write so far, which are only used if it succeeds. */
   readonly changes: ChangeEvent[] = [];
+  /** The latest of them by key. Only changes from `along` can be read, and most writes have none. */
+  #changed: Map<string, ChangeEvent> | undefined;
 
   constructor(
     private readonly latest: BatchState,
@@ -101,7 +103,9 @@ class WriteDraft implements Draft {
   }
 
   along(key: string, decide: Decide): void {
-    this.take(key, decide);
+    if (!this.take(key, decide).changed) return;
+    this.#changed ??= new Map();
+    this.#changed.set(key, this.changes[this.changes.length - 1]);
   }
 
   take(key: string, decide: Decide): WriteOutcome {
@@ -122,10 +126,8 @@ class WriteDraft implements Draft {
   }
 
   #look(key: string): KeyValue | undefined {
-    for (let i = this.changes.length - 1; i >= 0; i--) {
-      const change = this.changes[i];
-      if (change.key === key) return change.type === "put" ? change.entry : undefined;
-    }
-    return this.latest.get(key);
+    const change = this.#changed?.get(key);
+    if (!change) return this.latest.get(key);
+    return change.type === "put" ? change.entry : undefined;
   }
 }

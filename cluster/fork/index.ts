@@ -42,6 +42,7 @@ export interface Fork {
 /** `tenancy`: for a fork that a client makes over HTTP or gRPC. Error: the origin has stopped, or stops meanwhile. */
 export async function makeFork(origin: ControlPlane, tenancy?: Tenancy): Promise<Fork> {
   const { common, offspring } = origin;
+  while (origin.swapping) await origin.swapping;
   if (offspring.isOver) throw hasStopped();
   const undo = createUndo();
   let waking: Promise<void> | undefined;
@@ -89,6 +90,7 @@ export async function makeFork(origin: ControlPlane, tenancy?: Tenancy): Promise
       await Promise.all([server.start("made"), apiEndpoints(client, { apiPort: port })]);
       await begin(plane, options.dnsPort === false ? false : 0, undo);
     } catch (error) {
+      plane.halted = error as Error;
       log.error({ error: String(error) }, "not all of a fork has begun");
     } finally {
       context.activity.end();

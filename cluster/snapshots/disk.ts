@@ -3,6 +3,7 @@ import { open, readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { KindCatalogue } from "../../kinds/catalogue.js";
 import { serveDefinitions } from "../../server/definitions.js";
+import { bareError } from "../../server/errors.js";
 import { type OpenedStore, openStore, type Store } from "../../storage/index.js";
 import type { ControlPlane } from "../controlplane.js";
 import { syncFolder, writeWhole } from "../files.js";
@@ -42,10 +43,9 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     return mkdtempSync(path.join(folder, PARTIAL));
   };
   // removes what a killed process has left
-  const tidied = names().then((there) =>
-    Promise.all(there.filter((name) => name.startsWith(PARTIAL)).map((name) => rm(path.join(folder, name), { recursive: true }))),
-  );
-  tidied.catch((error) => plane.common.log.warn({ error: String(error) }, "what is left of a snapshot cannot be removed"));
+  const tidied = names()
+    .then((there) => Promise.all(there.filter((name) => name.startsWith(PARTIAL)).map((name) => rm(path.join(folder, name), { recursive: true }))))
+    .catch((error) => plane.common.log.warn({ error: String(error) }, "what is left of a snapshot cannot be removed"));
 
   return {
     async list() {
@@ -73,6 +73,8 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     async open(told) {
       const file = openStore({ file: path.join(at(told), "store.db") });
       try {
+        // a missing or truncated file opens as an empty store, and restoring that would delete every object
+        if (file.count("") === 0) throw bareError(`the snapshot in ${at(told)} is damaged: its store.db is missing or empty`);
         const kept = file.fork();
         return { revision: told.revision, store: kept, folder: at(told), kinds: kindsIn(kept), end: () => kept.close() };
       } finally {

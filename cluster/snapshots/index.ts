@@ -2,10 +2,11 @@
 import { isDNS1123Label } from "../../apimachinery/names.js";
 import { alreadyExists, badRequest, notFound } from "../../server/errors.js";
 import type { ControlPlane } from "../controlplane.js";
-import { type SnapshotContent, restore } from "../fork/snapshot.js";
+import type { SnapshotContent } from "../fork/snapshot.js";
 import { createTurns } from "../../client/turns.js";
 import { createDiskSnapshots } from "./disk.js";
 import { createMemorySnapshots } from "./memory.js";
+import { restore } from "./restore.js";
 
 /** The description of a snapshot. */
 export interface SnapshotSummary {
@@ -53,6 +54,7 @@ export function snapshotsOf(plane: ControlPlane): Snapshots {
         const [fault] = isDNS1123Label(name);
         if (fault !== undefined) throw badRequest(`a snapshot cannot be called ${JSON.stringify(name)}: ${fault}`);
         if (await find(name)) throw alreadyExists(SNAPSHOTS, name);
+        while (plane.swapping) await plane.swapping;
         const told = { name, revision: plane.store.revision, created: new Date().toISOString() };
         await shelf.put(told);
         return told;

@@ -3,8 +3,9 @@
  * name. Files are copied in one turn of the event loop: programs run in this process, so nothing changes meanwhile.
  */
 import { createHash } from "node:crypto";
-import { constants, copyFileSync, cpSync, existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { copyTree } from "./copy-tree.js";
 
 /** A folder, and the record of its files' owners (programs/files/disk.ts). */
 interface RecordedFolder {
@@ -24,22 +25,9 @@ export interface SnapshotFolders {
   remove(handle: string): void;
 }
 
-/** A named pipe or a socket, which a user may have put there, has nothing to copy. */
-const isCopied = (path: string): boolean => {
-  const stats = lstatSync(path);
-  return stats.isFile() || stats.isDirectory() || stats.isSymbolicLink();
-};
-
 function copyRecorded(from: RecordedFolder, to: RecordedFolder): void {
   mkdirSync(to.files, { recursive: true });
-  if (existsSync(from.files))
-    cpSync(from.files, to.files, {
-      recursive: true,
-      verbatimSymlinks: true,
-      preserveTimestamps: true,
-      mode: constants.COPYFILE_FICLONE,
-      filter: isCopied,
-    });
+  copyTree(from.files, to.files);
   if (existsSync(from.owners)) copyFileSync(from.owners, to.owners);
   else rmSync(to.owners, { force: true });
 }

@@ -4,6 +4,8 @@ import path from "node:path";
 import { Client, credentials } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { restoreSnapshot } from "../../../cluster/etcd/restore.js";
+import { openStore } from "../../../storage/index.js";
 import { below, bytes, Etcd } from "../../support/etcd.js";
 import type { Doc } from "../../support/http.js";
 
@@ -145,6 +147,14 @@ describe("etcd's API: backup and restore", () => {
     const pieces = await etcd.all("Maintenance/Snapshot");
     const file = path.join(folder, "backup.db");
     writeFileSync(file, Buffer.concat(pieces.map(({ blob }) => blob)));
+
+    // a single commit, so that a crash cannot leave part of a cluster
+    const store = openStore({ file: ":memory:" });
+    let commits = 0;
+    store.watch({ prefix: "", after: store.revision, onEvents: () => void commits++ });
+    await restoreSnapshot(store, file);
+    await store.close();
+    expect(commits).toBe(1);
 
     const restored = await startCluster({ fromSnapshot: file, state: path.join(folder, "state") });
     try {

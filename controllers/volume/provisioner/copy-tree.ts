@@ -1,0 +1,58 @@
+/** Copies the folders that pods write to. Users may put anything there, and `fs.cpSync` refuses or loses some of it. */
+import {
+  type BigIntStats,
+  chmodSync,
+  constants,
+  copyFileSync,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  symlinkSync,
+  utimesSync,
+} from "node:fs";
+import path from "node:path";
+
+const SEPARATOR = Buffer.from(path.sep);
+
+/**
+ * Copies a folder in one turn of the event loop, with modes, times, symbolic links and hard links. Where the file system can, files share their blocks until
+ * one is written. Named pipes, sockets and devices have no content to copy, and are skipped. So is whatever disappears meanwhile: the files of a deleted pod
+ * are removed in another thread.
+ */
+export function copyTree(source: string, target: string): void {
+  /** The first copy of each file that has several names, by device and inode. */
+  const copies = new Map<string, Buffer>();
+
+  function copyFile(from: Buffer, to: Buffer, { dev, ino, nlink }: BigIntStats): void {
+    const first = copies.get(`${dev} ${ino}`);
+    if (first) linkSync(first, to);
+    else copyFileSync(from, to, constants.COPYFILE_FICLONE);
+    if (nlink > 1) copies.set(`${dev} ${ino}`, to);
+  }
+
+  function copyDirectory(from: Buffer, to: Buffer, { mode }: BigIntStats): void {
+    // as bytes, because a name need not be valid UTF-8
+    const names = readdirSync(from, "buffer");
+    // the owner keeps full access, or the copy could be neither filled nor removed
+    mkdirSync(to, { recursive: true });
+    chmodSync(to, Number(mode) | 0o700);
+    for (const name of names) copy(Buffer.concat([from, SEPARATOR, name]), Buffer.concat([to, SEPARATOR, name]));
+  }
+
+  function copy(from: Buffer, to: Buffer): void {
+    try {
+      const stats = lstatSync(from, { bigint: true });
+      if (stats.isSymbolicLink()) symlinkSync(readlinkSync(from, "buffer"), to);
+      if (stats.isFile()) copyFile(from, to, stats);
+      else if (stats.isDirectory()) copyDirectory(from, to, stats);
+      else return;
+      utimesSync(to, stats.atime, stats.mtime);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== "ENOENT" || lstatSync(from, { throwIfNoEntry: false })) throw error;
+    }
+  }
+
+  copy(Buffer.from(source), Buffer.from(target));
+}
