@@ -7,6 +7,7 @@ import { parseAllFacts } from "../kinds/schema/index.js";
 import { readTokenFile } from "../server/auth/tokenfile.js";
 import { StorageError, sqliteName } from "../storage/index.js";
 import { versionFor } from "../cluster/versionfile.js";
+import { unsupportedNodeMessage } from "../cluster/node-version.js";
 import { admissionSettings } from "./admission.js";
 import { type AuditFlags, addAuditFlags, auditLog } from "./audit.js";
 import { missingClassesIn } from "./data/classes.js";
@@ -121,6 +122,8 @@ async function up(given: UpFlags, command: Command): Promise<void> {
   const parent = process.ppid;
   const orphaned = new Promise<false>((resolve) => given.endWithParent && whenOrphaned(() => resolve(false), parent));
   const unread = untilUnread();
+  const unsupportedNode = unsupportedNodeMessage(process.versions.node);
+  if (unsupportedNode) tell(`Warning: ${unsupportedNode}`);
   const flags = await withPools(given);
   if (flags.memory) warn(...ignoredInMemory(command));
   const wanted = [!flags.memory && flags.state, flags.exportOnExit, flags.kubeconfig && path.dirname(path.resolve(flags.kubeconfig))];

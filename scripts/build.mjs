@@ -89,7 +89,14 @@ const commonJS = {
   banner: { js: 'const __moduleUrl = require("node:url").pathToFileURL(__filename).href;' },
 };
 await build({ ...commonJS, entryPoints: { "cli/shared": "cli/script/shared.ts" } });
-await build({ ...commonJS, entryPoints: { "cli/main": "cli/script/command.ts" }, outExtension: { ".js": ".js" }, external: ["../envtest/*"] });
+// an old Node must be able to parse this file, which reports the required version
+await build({
+  ...commonJS,
+  target: "node12.22",
+  entryPoints: { "cli/main": "cli/script/command.ts" },
+  outExtension: { ".js": ".js" },
+  external: ["../envtest/*"],
+});
 writeFileSync(`${outdir}/cli/package.json`, '{ "type": "commonjs" }\n');
 /** Leaves out what mockube never uses: HTTP/2 of fastify and dns2, and what fastify has for schemas and for the versions of plugins. */
 const withoutUnused = {

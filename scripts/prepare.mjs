@@ -3,6 +3,7 @@
 // npm installs a git dependency in several steps: it installs a clone with all its packages, runs this script there, runs it again when it packs the clone, and
 // installs the package. Only the second run needs dist/.
 import { spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { isCurrent } from "./current.mjs";
 
@@ -17,8 +18,15 @@ function build() {
   const timer = setInterval(() => console.log(`Still building mockube, for ${Math.round((Date.now() - from) / 1000)} s now`), WORD_MS);
   spawn(process.execPath, [`${root}scripts/build.mjs`], { stdio: "inherit" }).on("close", (code) => {
     clearInterval(timer);
-    process.exitCode = code ?? 1;
+    process.exitCode = code === 0 ? 0 : 1;
   });
+}
+
+// npm only warns about `engines`, and the build would end in a stack trace
+if (Number.parseInt(process.versions.node, 10) < 20) {
+  const { engines } = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
+  console.error(`mockube requires Node ${engines.node}, but this is Node ${process.versions.node}`);
+  process.exit(1);
 }
 
 if ((!inClone || packing) && !isCurrent(root)) build();

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
+import { isNodeTooOld, unsupportedNodeMessage } from "../../cluster/node-version.js";
 import { projectFiles, ROOT, read } from "./files.js";
 
 const { isCurrent, MADE_OF, stamp } = await import(pathToFileURL(path.join(ROOT, "scripts/current.mjs")).href);
@@ -54,6 +55,16 @@ describe("presubmit: what npm installs", () => {
       // npm leaves optional packages out where they do not fit
       const tooNew = Object.entries(packages).filter(([, { engines, optional }]) => engines?.node && !optional && !fits(version, engines.node));
       expect(tooNew.map(([name, { engines }]) => `${name} wants ${engines?.node}, not ${version}`)).toEqual([]);
+    }
+  });
+
+  it("names the same versions of Node in the README, in `engines` and in the error message", () => {
+    expect(unsupportedNodeMessage("18.20.5")).toBe(
+      `mockube requires ${/^Needs (Node .+? and newer)\./m.exec(read("README.md"))?.[1]}, but this is Node 18.20.5`,
+    );
+    for (const version of ["18.20.5", "20.18.3", "20.19.0", "21.7.3", "22.12.0", "22.13.0", "23.11.0", "24.0.0", "26.1.0"]) {
+      expect(unsupportedNodeMessage(version) === undefined, version).toBe(fits(version, manifest.engines.node));
+      expect(isNodeTooOld(version), version).toBe(version === "18.20.5");
     }
   });
 
