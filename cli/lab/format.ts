@@ -1,6 +1,7 @@
 /** Reads a lab from its folder: lab.yaml has the steps, checks and solutions; en.md and other languages have the texts; files/ has the learner's files. */
 import { cp, mkdir, readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
+import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { textOfFile } from "../../kinds/text.js";
 import { CliError } from "../errors.js";
@@ -118,18 +119,18 @@ export async function readLab(folder: string): Promise<Lab> {
 }
 
 /** The labs that come with mockube, next to the program. */
-const OWN = new URL("../../labs/", import.meta.url);
+const OWN = fileURLToPath(new URL("../../labs", import.meta.url));
 
 /** Finds one of mockube's labs by its name, or any lab by its folder. */
 export async function findLab(name: string): Promise<Lab> {
-  const places = [new URL(`${encodeURIComponent(name)}/`, OWN).pathname, path.resolve(name)].map(decodeURIComponent);
+  const places = [path.join(OWN, name), path.resolve(name)];
   for (const place of places) if (await stat(path.join(place, "lab.yaml")).catch(() => undefined)) return readLab(place);
   const names = (await ownLabs()).map((lab) => lab.name);
   throw new CliError(`there is no lab "${name}"; there are ${names.join(", ")}`);
 }
 
 /** The text by which a lab is found again: the name of one of mockube's labs, because mockube may be installed elsewhere by then, else the folder. */
-export const placeOf = ({ name, folder }: Lab): string => (path.dirname(folder) === path.resolve(decodeURIComponent(OWN.pathname)) ? name : folder);
+export const placeOf = ({ name, folder }: Lab): string => (path.dirname(folder) === OWN ? name : folder);
 
 /** Finds a lab that has begun. Earlier versions stored the full path of mockube's labs. */
 export async function findAgain(place: string): Promise<Lab> {
@@ -139,8 +140,7 @@ export async function findAgain(place: string): Promise<Lab> {
 
 /** mockube's labs in the order of the course: by level, then by their place, and short ones first. */
 export async function ownLabs(): Promise<readonly Lab[]> {
-  const folder = decodeURIComponent(OWN.pathname);
-  const labs = await Promise.all((await readdir(folder)).sort().map((name) => readLab(path.join(folder, name))));
+  const labs = await Promise.all((await readdir(OWN)).sort().map((name) => readLab(path.join(OWN, name))));
   const placeIn = ({ order = Number.MAX_SAFE_INTEGER }: Lab): number => order;
   return labs.sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level) || placeIn(a) - placeIn(b) || a.minutes - b.minutes);
 }

@@ -58,6 +58,10 @@ describe("the labs of mockube", () => {
   });
 });
 
+it("a percent sign in the name of a lab's folder is not an escape", async () => {
+  await expect(findLab("/gone/100% done")).rejects.toThrow('there is no lab "/gone/100% done"');
+});
+
 describe("a lab that has begun, when mockube has moved", () => {
   it("is found by its name, also where an earlier version wrote down its folder", async () => {
     const lab = await findLab("volumes");
