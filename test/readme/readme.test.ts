@@ -3,10 +3,13 @@ import os from "node:os";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { upCommand } from "../../cli/up.js";
-import { buildOnce } from "../cli/mockube.js";
+import { buildOnce, mockube, run } from "../cli/mockube.js";
 import { projectFiles, ROOT, read } from "../presubmit/files.js";
+import { hasTool } from "../support/tools.js";
 import { blocksOf, marked, normal } from "./markdown.js";
-import { DOCUMENTS, shell, tools } from "./tour.js";
+import { DOCUMENTS, shell, tours } from "./tour.js";
+
+tours("readme");
 
 describe("README", () => {
   const text = read("README.md");
@@ -14,11 +17,29 @@ describe("README", () => {
     expect(marked(text, "sh start")).toBe("npm ci && npm start");
     expect(marked(text, "sh test")).toBe("npm ci && npm test");
   });
+  it("creates the StatefulSet and resolves web-0 without kubectl", async () => {
+    const [create, resolve] = marked(text, "sh without-kubectl")!.replaceAll("npx mockube ", "").split("\n");
+    const home = mkdtempSync(path.join(os.tmpdir(), "mockube-readme-"));
+    const surroundings = { cwd: ROOT, env: { HOME: home } };
+    const cluster = mockube(["up", "--port", "0", "--dns-port", "0"], surroundings);
+    try {
+      await cluster.shows(/export KUBECONFIG=/);
+      expect(await run(create.split(" "), surroundings)).toMatchObject({ code: 0, stderr: "" });
+      await expect
+        .poll(async () => (await run(resolve.split(" "), surroundings)).stdout, { interval: 300 })
+        .toMatch(/^answer +web-0\.nginx\.default\.svc\.cluster\.local\. 5 IN A 10\./m);
+    } finally {
+      cluster.kill("SIGINT");
+      await cluster.ended;
+      rmSync(home, { recursive: true, force: true });
+    }
+  });
   const programs = DOCUMENTS.flatMap((document) => {
     const blocks = blocksOf(read(document));
     return blocks.flatMap(({ info, lines }, at) => (info === "js run" ? [{ document, code: lines.join("\n"), output: blocks[at + 1].lines }] : []));
   });
-  it.each(programs.filter(({ code }) => tools || !code.includes("kubectl ")))("a program in $document runs as it is", async ({ code, output: shown }) => {
+  it.for(programs)("a program in $document runs as it is", async ({ code, output: shown }, { skip }) => {
+    skip(code.includes("kubectl ") && !hasTool("kubectl"));
     const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-library-"));
     try {
       // installed, as a dependent would have it: the package with what was just built
@@ -27,7 +48,7 @@ describe("README", () => {
       writeFileSync(path.join(home, "package.json"), readFileSync(path.join(ROOT, "package.json")));
       symlinkSync(path.join(buildOnce(), "../dist"), path.join(home, "dist"));
       writeFileSync(path.join(folder, "example.mjs"), code);
-      const output = await shell(`node ${path.join(folder, "example.mjs")}`, process.env);
+      const output = await shell(`node "${path.join(folder, "example.mjs")}"`, process.env);
       expect(output).toEqual(shown.map(normal));
     } finally {
       rmSync(folder, { recursive: true, force: true });

@@ -4,16 +4,29 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { connect, requireSuccess } from "../../cli/api.js";
-import { buildOnce, hasTool, mockube, type Started } from "../cli/mockube.js";
+import { buildOnce, mockube, type Started } from "../cli/mockube.js";
 import { projectFiles, ROOT, read } from "../presubmit/files.js";
 import { freePort } from "../support/ports.js";
+import { hasTool, type Tool } from "../support/tools.js";
 import { blocksOf, marked, normal, stepsOf } from "./markdown.js";
+import { WAIT_MS } from "../support/wait-for.js";
 
-export const tools = ["kubectl", "dig"].map(hasTool).every(Boolean);
 export const DOCUMENTS = projectFiles().filter((f) => f.endsWith(".md"));
 
 /** The port for Ingresses in the documents. Somebody may have it where the tests run. */
 const INGRESS = "18080";
+
+/** Matches the commands that run a program on this machine, directly or through an example's script. */
+const USES: readonly (readonly [Tool, RegExp])[] = [
+  ["kubectl", /\bkubectl |\/story\.sh/],
+  ["timeout", /^timeout /],
+  ["dig", /(^|\$\()dig /],
+  ["curl", /^curl /],
+  ["openssl", /webhook\/story\.sh/],
+];
+const missingFor = (command: string): Tool[] => USES.filter(([tool, pattern]) => pattern.test(command) && !hasTool(tool)).map(([tool]) => tool);
+/** Later commands depend on what kubectl changes, and on the time that `timeout` waits. The other programs can be left out. */
+const blocksLaterCommands = (tool: Tool): boolean => tool === "kubectl" || tool === "timeout";
 
 /** A cluster in a home of its own. */
 interface Stage {
@@ -86,8 +99,11 @@ function tour(document: string, stages: Stages): void {
     it("says what the start says", () => {
       expect(blocksOf(text)[start + 1].lines.map(normal)).toEqual(stage.cluster.output().trimEnd().split("\n").map(normal));
     });
-  for (const { command, output } of stepsOf(text))
-    it(`$ ${command}`, async () => {
+  let isBlocked = false;
+  for (const { command, output } of stepsOf(text)) {
+    const missing = missingFor(command);
+    isBlocked ||= missing.some(blocksLaterCommands);
+    it.skipIf(isBlocked || missing.length > 0)(`$ ${command}`, async () => {
       const lines = await shell(command.replace("-p 10053", `-p ${stage.dns}`).replace(`localhost:${INGRESS}`, `localhost:${stage.ingress}`), env);
       // a watch shows more states than the page does: those of the page, in its order
       if (command.includes("--watch")) expect(lines).toEqual(expect.arrayContaining([...inOrder(lines, output.map(normal))]));
@@ -96,6 +112,7 @@ function tour(document: string, stages: Stages): void {
       else if (/^dig .*\+short|rollout status|delete pod -l/.test(command)) expect([...new Set(lines)].sort()).toEqual([...new Set(output.map(normal))].sort());
       else expect(lines).toEqual(output.map(normal));
     });
+  }
 }
 
 /** `wanted`, when it is a subsequence of `lines`; fails at the first line that does not follow. */
@@ -112,7 +129,7 @@ function inOrder(lines: readonly string[], wanted: readonly string[]): readonly 
 /** Lines of both outputs together, as a terminal shows them. */
 export function shell(command: string, env: NodeJS.ProcessEnv): Promise<string[]> {
   return new Promise((resolve) => {
-    execFile("bash", ["-c", `{ ${command}\n} 2>&1`], { cwd: ROOT, env, timeout: 25_000 }, (_, stdout) => {
+    execFile("bash", ["-c", `{ ${command}\n} 2>&1`], { cwd: ROOT, env, timeout: WAIT_MS }, (_, stdout) => {
       const text = stdout.trimEnd();
       resolve(text === "" ? [] : text.split("\n").map(normal));
     });
@@ -120,7 +137,7 @@ export function shell(command: string, env: NodeJS.ProcessEnv): Promise<string[]
 }
 
 /** Files that stand side by side, because tours mostly wait for pods: each has some of the documents, and one has those that are left. */
-const TOURS = { tutorials: /\/tutorials\b/, failures: /^examples\/failures/, examples: /^examples/, docs: /^/ } as const;
+const TOURS = { readme: /^(README|docs\/tour)\.md$/, tutorials: /\/tutorials\b/, failures: /^examples\/failures/, examples: /^examples/, docs: /^/ } as const;
 
 /** Follows the documents of one test file. */
 export function tours(name: keyof typeof TOURS): void {
@@ -128,5 +145,5 @@ export function tours(name: keyof typeof TOURS): void {
   const documents = DOCUMENTS.filter((document) => first(document) === name && stepsOf(read(document)).length > 0);
   const stages = new Stages();
   afterAll(() => stages.end());
-  describe.runIf(tools).each(documents)("%s does as it says", (document) => tour(document, stages));
+  describe.each(documents)("%s does as it says", (document) => tour(document, stages));
 }
