@@ -6,7 +6,10 @@ import { memoryFolder } from "./test/support/memoryfolder.js";
 import { askedFor, testsNear } from "./test/support/near.js";
 import { Slowest } from "./test/support/slowest.js";
 import { filesOf } from "./test/support/system.js";
+import { MissingTools } from "./test/support/tools.js";
 
+/** As in test/support/wait-for.ts, which only tests can import. */
+const WAIT_MS = 60_000;
 const root = import.meta.dirname;
 const near = askedFor(root, process.argv);
 
@@ -18,9 +21,10 @@ function files(mode: string): { include: string[]; exclude?: string[] } {
 
 export default defineConfig(({ mode }) => ({
   test: {
-    testTimeout: 30_000,
-    // one of them builds the package, which takes its time where the machine has other work
-    hookTimeout: 120_000,
+    // timeouts only end tests that hang: no test may fail because the machine is busy
+    testTimeout: 2 * WAIT_MS,
+    hookTimeout: 4 * WAIT_MS,
+    expect: { poll: { timeout: WAIT_MS } },
     ...files(mode),
     ...lanes(),
     // a new worker for each file would load all sources again
@@ -38,7 +42,7 @@ export default defineConfig(({ mode }) => ({
     },
     // two more than the cores of a small machine: many tests wait for programs that they have started
     maxWorkers: 4,
-    reporters: ["default", new Slowest()],
+    reporters: ["default", new Slowest(), new MissingTools()],
     // Vitest does not see what Node loads
     watchTriggerPatterns: [{ pattern: /(?<!\.test)\.tsx?$/, testsToRun: (file) => testsNear(root, new Set([path.resolve(root, file)])) }],
     // Node loads the modules of tests, not Vitest

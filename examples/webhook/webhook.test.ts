@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { CustomObjectsApi, KubeConfig } from "@kubernetes/client-node";
 import { type Cluster, startCluster } from "mockube";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
@@ -5,6 +6,9 @@ import { install, startWebhooks, type Webhooks } from "./webhook.js";
 
 const where = { group: "data.example.com", namespace: "default", plural: "databases" };
 const orders = (version: string, spec: object) => ({ apiVersion: `data.example.com/${version}`, kind: "Database", metadata: { name: "orders" }, spec });
+
+// openssl makes the certificate of the webhooks
+const hasOpenssl = spawnSync("openssl", ["version"]).status === 0;
 
 let cluster: Cluster;
 let webhooks: Webhooks;
@@ -23,7 +27,7 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-describe("a Database", () => {
+describe.runIf(hasOpenssl)("a Database", () => {
   afterEach(() => databases.deleteNamespacedCustomObject({ ...where, version: "v2", name: "orders" }).catch(() => {}));
 
   it("gets the default storage class", async () => {

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MEASUREMENTS } from "../../bench/run.js";
 import type { BenchReport } from "../../bench/types.js";
 import { type Built, buildPackage, Server } from "../support/built.js";
+import { hasTool } from "../support/tools.js";
 
 const exec = promisify(execFile);
 
@@ -43,7 +44,7 @@ describe("bench", () => {
   const onTarget = (only: readonly string[], ...flags: string[]): Promise<BenchReport> =>
     bench("--target", target, "--pid", String(server.child.pid), "--only", only.join(), ...flags);
 
-  const BESIDE_CEILING = ["memory", "cold", "requests", "page"];
+  const BESIDE_CEILING = ["memory", "cold", "requests"];
   const SHARED = [
     "corrected",
     "ordered",
@@ -60,7 +61,7 @@ describe("bench", () => {
     "logs",
     "network",
   ];
-  const own = MEASUREMENTS.map(({ name }) => name).filter((name) => ![...BESIDE_CEILING, ...SHARED].includes(name));
+  const own = MEASUREMENTS.map(({ name }) => name).filter((name) => ![...BESIDE_CEILING, ...SHARED, "page"].includes(name));
 
   it("measures mockube, beside the ceiling", async () => {
     const report = await bench("--only", own.join(), "--pods", "40");
@@ -88,11 +89,20 @@ describe("bench", () => {
       "fork to the first answer",
       "Vitest",
       "learners",
-      "first picture",
     ])
       expect(names).toContain(word);
     expect(figures.filter((f) => f.ceiling !== undefined).length).toBeGreaterThanOrEqual(7);
   }, 300_000);
+
+  it.runIf(hasTool("chromium"))(
+    "measures the page",
+    async () => {
+      const report = await onTarget(["page"]);
+      wellFormed(report);
+      expect(report.figures.map((f) => f.name)).toContain("first picture of the page");
+    },
+    300_000,
+  );
 
   it("measures any API server that a kubeconfig names", async () => {
     const report = await onTarget(SHARED, "--no-ceiling");

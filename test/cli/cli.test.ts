@@ -5,7 +5,8 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { buildOnce, hasTool, mockube, run, type Started } from "./mockube.js";
+import { hasTool } from "../support/tools.js";
+import { buildOnce, mockube, run, type Started } from "./mockube.js";
 
 const FREE = ["--port", "0", "--dns-port", "0"];
 const kubectl = hasTool("kubectl");

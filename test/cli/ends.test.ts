@@ -12,7 +12,7 @@ let library: string;
 beforeAll(() => {
   library = pathToFileURL(path.join(buildOnce(), "../dist/cluster/index.js")).href;
   home = mkdtempSync(path.join(os.tmpdir(), "ends-"));
-}, 120_000);
+});
 afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 const left = (): string[] => readdirSync(home).filter((name) => name.startsWith("mockube-"));
@@ -85,7 +85,7 @@ describe("commands", () => {
       (is) => !is,
     );
     expect(left()).toEqual([]);
-  }, 60_000);
+  });
   it("exec --keep-on-failure keeps the cluster of a command that fails, and says how to open it", async () => {
     const exec = (script: string) => run(["exec", "--nodes", "0", "--clock", "skipping", "--keep-on-failure", "--", "sh", "-c", script], { env: env() });
     expect(await exec("true")).toEqual({ code: 0, stdout: "", stderr: "" });
@@ -98,5 +98,5 @@ describe("commands", () => {
     again.kill("SIGTERM");
     expect((await again.ended).code).toBe(0);
     rmSync(folder, { recursive: true });
-  }, 60_000);
+  });
 });

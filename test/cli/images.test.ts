@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { buildOnce, hasTool, run } from "./mockube.js";
+import { hasTool } from "../support/tools.js";
+import { buildOnce, run } from "./mockube.js";
 
 let folder: string;
 const module = (name: string, text: string): string => {

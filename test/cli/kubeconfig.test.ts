@@ -32,7 +32,7 @@ beforeAll(() => {
   buildOnce();
   home = mkdtempSync(path.join(os.tmpdir(), "mockube 집 "));
   mkdirSync(path.join(home, ".kube"));
-}, 60_000);
+});
 afterAll(async () => {
   for (const started of running) {
     started.kill("SIGKILL");

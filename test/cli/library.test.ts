@@ -4,6 +4,7 @@ import { pathToFileURL } from "node:url";
 import { beforeAll, describe, expect, it } from "vitest";
 import { startCluster } from "../../cluster/index.js";
 import { buildOnce, run } from "./mockube.js";
+import { WAIT_MS } from "../support/wait-for.js";
 
 beforeAll(() => {
   buildOnce();
@@ -40,7 +41,7 @@ describe("library", () => {
       `import { startCluster } from ${JSON.stringify(library)};\nconst c = await startCluster();\nawait c.stop();\nconsole.log("stopped");\n`,
     );
     const { spawnSync } = await import("node:child_process");
-    const end = spawnSync(process.execPath, [script], { encoding: "utf8", timeout: 15_000 });
+    const end = spawnSync(process.execPath, [script], { encoding: "utf8", timeout: WAIT_MS });
     expect(end).toMatchObject({ status: 0, stdout: "stopped\n", stderr: "" });
   });
   it("starts after a test has put other timers in place", async () => {
@@ -58,7 +59,7 @@ describe("library", () => {
     ];
     writeFileSync(script, lines.join("\n"));
     const { spawnSync } = await import("node:child_process");
-    expect(spawnSync(process.execPath, [script], { encoding: "utf8", timeout: 15_000 })).toMatchObject({ status: 0, stdout: "true true\n", stderr: "" });
+    expect(spawnSync(process.execPath, [script], { encoding: "utf8", timeout: WAIT_MS })).toMatchObject({ status: 0, stdout: "true true\n", stderr: "" });
   });
   it("a start that fails leaves nothing open", async () => {
     const cluster = await startCluster({ dnsPort: false, nodes: 0 });

@@ -5,6 +5,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { explain } from "../../cli/errors.js";
 import { buildOnce, mockube, run, type Started } from "./mockube.js";
+import { WAIT_MS } from "../support/wait-for.js";
 
 const UP = ["up", "--port", "0", "--dns-port", "0"];
 let home: string;
@@ -103,11 +104,29 @@ describe("mistakes are explained", () => {
   });
 });
 
+describe("an unsupported version of Node", () => {
+  const onNode = (version: string) => {
+    const preload = `data:text/javascript,Object.defineProperty(process.versions,'node',{value:'${version}'})`;
+    return { env: { NODE_OPTIONS: `--import=${preload}` } };
+  };
+  const required = "mockube requires Node 20 (from 20.19), 22 (from 22.13), or 24 and newer";
+
+  it("is refused if mockube cannot run on it", async () => {
+    expect(await run(["up", "--memory"], onNode("18.20.5"))).toEqual({ code: 1, stdout: "", stderr: `${required}, but this is Node 18.20.5\n` });
+  });
+  it("gets a warning if mockube may run on it", async () => {
+    const started = mockube(["up", "--memory", "--port", "0", "--dns-port", "0", "--no-page"], onNode("21.7.3"));
+    await started.shows(/export KUBECONFIG=/);
+    started.kill("SIGINT");
+    expect((await started.ended).stderr).toContain(`Warning: ${required}, but this is Node 21.7.3\n`);
+  });
+});
+
 it("ends without a word when its reader has gone", () => {
   const errors = path.join(home, "errors");
   const script = `"$0" up --memory --port 0 --dns-port 0 2>"$1" | head -1`;
   const env = { ...process.env, HOME: home };
-  expect(execFileSync("sh", ["-c", script, path.join(buildOnce(), "mockube"), errors], { encoding: "utf8", env, timeout: 25_000 })).toMatch(
+  expect(execFileSync("sh", ["-c", script, path.join(buildOnce(), "mockube"), errors], { encoding: "utf8", env, timeout: WAIT_MS })).toMatch(
     /^mockube is ready .*\n$/,
   );
   expect(readFileSync(errors, "utf8")).toBe("");

@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import os from "node:os";
 import path from "node:path";
 import * as build from "../support/build.js";
@@ -72,14 +72,3 @@ export function mockube(args: readonly string[], { cwd, env, input }: Surroundin
 
 /** `mockube ARGS` from start to end. */
 export const run = (args: readonly string[], surroundings?: Surroundings): Promise<Ended> => mockube(args, surroundings).ended;
-
-/** Whether a tool is on the PATH; where skips count as failures a missing one throws. */
-export function hasTool(name: string): boolean {
-  try {
-    execFileSync("sh", ["-c", `command -v ${name}`], { stdio: "ignore" });
-    return true;
-  } catch {
-    if (process.env.MOCKUBE_REQUIRE_KUBECTL) throw new Error(`${name} not found, and nothing may be skipped`);
-    return false;
-  }
-}

@@ -6,6 +6,7 @@ import { build } from "esbuild";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ROOT } from "../presubmit/files.js";
 import { buildOnce } from "../support/build.js";
+import { WAIT_MS } from "../support/wait-for.js";
 
 const OPTIONS = {
   strict: true,
@@ -74,7 +75,7 @@ const USED = `startCluster({ nodes: 1, dnsPort: false }).then(async (cluster) =>
 let project: string;
 const run = (file: string, text: string) => {
   writeFileSync(path.join(project, file), text);
-  return spawnSync(process.execPath, [file], { cwd: project, encoding: "utf8", timeout: 25_000 });
+  return spawnSync(process.execPath, [file], { cwd: project, encoding: "utf8", timeout: WAIT_MS });
 };
 beforeAll(() => {
   project = mkdtempSync(path.join(os.tmpdir(), "mockube-package-"));

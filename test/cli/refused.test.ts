@@ -17,4 +17,4 @@ it("mockube up leaves no folder and no kubeconfig where the port of its page is 
   expect([existsSync(at("a")), existsSync(at("b"))]).toEqual([false, false]);
   taken.close();
   rmSync(home, { recursive: true });
-}, 60_000);
+});

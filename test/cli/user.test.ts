@@ -23,7 +23,7 @@ async function whoIs(file: string): Promise<string> {
   return `${username}: ${groups.join(" ")}; ${api.namespace}`;
 }
 
-describe("mockube user", { timeout: 30_000 }, () => {
+describe("mockube user", () => {
   beforeAll(async () => {
     home = mkdtempSync(path.join(os.tmpdir(), "mockube-user-"));
     config = here("config");
@@ -33,7 +33,7 @@ describe("mockube user", { timeout: 30_000 }, () => {
     const known = ["--client-ca-file", here("ca.crt"), "--token-auth-file", here("users.csv")];
     cluster = mockube(["up", ...known, "--memory", "--nodes", "0", "--port", "0", "--dns-port", "0", "--kubeconfig", config], { env: { HOME: home } });
     await cluster.shows(/is ready[\s\S]*KUBECONFIG/);
-  }, 60_000);
+  });
   afterAll(async () => {
     cluster.kill("SIGTERM");
     await cluster.ended;

@@ -1,8 +1,9 @@
 /** What holds for every `Client` and every `Informers`, wherever the API server is. */
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Client, type Informers, isAlreadyExists, isConflict, isInvalid, isNotFound } from "../../client/index.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { podSpec, type World, world } from "../pipeline/world.js";
+import { waitFor } from "../support/wait-for.js";
 
 export const MAPS = { group: "", version: "v1", resource: "configmaps" };
 export const PODS = { group: "", version: "v1", resource: "pods" };
@@ -132,7 +133,7 @@ export function describeClient(name: string, connect: (made: World) => Promise<C
       await maps.modify("kube-system", "a", (o) => ({ ...o, data: { k: "2" } }));
       expect(informer.get("kube-system", "a")?.data.k).toBe("2");
       await maps.delete("kube-system", "a");
-      await vi.waitFor(() => expect(seen).toEqual(["add z", "add a", "update 1→2 true", "delete a true"]));
+      await waitFor(() => expect(seen).toEqual(["add z", "add a", "update 1→2 true", "delete a true"]));
       stop();
       await maps.create("kube-system", { metadata: { name: "b" } });
       expect(seen).toHaveLength(4);
@@ -163,7 +164,7 @@ export function describeClient(name: string, connect: (made: World) => Promise<C
       expect(new Set(changed.metadata.managedFields?.map(({ manager }) => manager))).toEqual(new Set(["mockube", "another"]));
       await pods.patch("default", "a", "application/merge-patch+json", { metadata: { finalizers: null } });
       await pods.delete("default", "a", { gracePeriodSeconds: 0 });
-      await vi.waitFor(() => expect([at("x"), at("y"), at("x2")]).toEqual([[], [], []]));
+      await waitFor(() => expect([at("x"), at("y"), at("x2")]).toEqual([[], [], []]));
       expect(() => informer.byIndex("nope", "x")).toThrow("informer of pods has no index nope");
       expect(under.informers.informer(PODS)).toBe(informer);
     });

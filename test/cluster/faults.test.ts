@@ -17,8 +17,8 @@ afterAll(async () => {
 const NAME = "kubernetes.default.svc.cluster.local";
 
 describe("faults: names", () => {
-  const ask = async (name = NAME): Promise<string> => {
-    const resolver = new Resolver({ timeout: 50, tries: 1 });
+  const ask = async (name = NAME, timeout = 30_000): Promise<string> => {
+    const resolver = new Resolver({ timeout, tries: 1 });
     resolver.setServers([`127.0.0.1:${cluster.dnsPort}`]);
     return resolver.resolve4(name).then(
       (addresses) => addresses.join(),
@@ -36,7 +36,7 @@ describe("faults: names", () => {
     // an answer that is kept must not get past the fault
     expect(await ask()).toBe("10.96.0.1");
     const fault = cluster.fault(options);
-    expect(await ask()).toBe(answer);
+    expect(await (answer === "ETIMEOUT" ? ask(NAME, 50) : ask())).toBe(answer);
     await fault.end();
     expect(await ask()).toBe("10.96.0.1");
   });

@@ -37,9 +37,9 @@ describe("startCluster: controllers", () => {
     expect((await client.resource(REPLICA_SETS).list("default")).items).toEqual([]);
     await client.resource(DEPLOYMENTS).delete("default", "web");
     await client.resource(NAMESPACES).delete("", "leaving");
-    await expect.poll(async () => (await client.resource(CONFIG_MAPS).list("default")).items.map((o) => o.metadata.name), { timeout: 5000 }).toEqual([]);
+    await expect.poll(async () => (await client.resource(CONFIG_MAPS).list("default")).items.map((o) => o.metadata.name)).toEqual([]);
     await expect
-      .poll(async () => (await client.resource(NAMESPACES).list("")).items.map((o) => o.metadata.name), { timeout: 5000 })
+      .poll(async () => (await client.resource(NAMESPACES).list("")).items.map((o) => o.metadata.name))
       .toEqual(["default", "kube-node-lease", "kube-public", "kube-system"]);
   });
   it.each([

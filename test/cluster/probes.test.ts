@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import type { ManualTime } from "../../cluster/time.js";
 import { issue } from "../support/pki.js";
+import { WAIT_MS } from "../support/wait-for.js";
 
 const often = { periodSeconds: 1, failureThreshold: 1 };
 const grpc = { image: "registry.k8s.io/e2e-test-images/agnhost:2.53", args: ["grpc-health-checking"] };
@@ -62,7 +63,7 @@ describe("probes ask programs", () => {
 
   /** Whether a pod is ready after some rounds of its probe, or after more where it is not yet as wanted: what is asked over the network answers in real time. */
   const becomes = async (name: string, wanted: boolean): Promise<boolean> => {
-    const until = performance.now() + 10_000;
+    const until = performance.now() + WAIT_MS;
     for (let round = 1; ; round++) {
       await (cluster.time as ManualTime).advance(1000);
       const { status } = await cluster.get(`pod/${name}`);

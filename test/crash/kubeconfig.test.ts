@@ -28,4 +28,4 @@ it(`kill -9, ${ROUNDS} times while a kubeconfig is written, leaves all of the us
     // killed in the moment that it had the lock
     rmSync(`${file}.lock`, { force: true });
   }
-}, 60_000);
+});

@@ -202,5 +202,5 @@ describe("crash: the server under kill -9", () => {
         await server.child.kill();
       }
     }
-  }, 60_000);
+  });
 });

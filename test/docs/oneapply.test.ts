@@ -4,11 +4,12 @@ import { Session } from "node:inspector/promises";
 import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { startCluster } from "../../cluster/index.js";
-import { hasTool } from "../cli/mockube.js";
 import { ROOT, read } from "../presubmit/files.js";
 import { Api } from "../support/http.js";
+import { hasTool } from "../support/tools.js";
+import { waitFor } from "../support/wait-for.js";
 
 const MANIFEST = "examples/statefulset/corrected.yaml";
 const run = promisify(execFile);
@@ -39,7 +40,7 @@ async function functionsOfAnApply(): Promise<ReadonlySet<string>> {
     await run("kubectl", ["rollout", "status", "statefulset/web", "--timeout=20s"], { env });
     await api.watch(`/apis/apps/v1/statefulsets?watch=true&resourceVersion=${resourceVersion}`, (events) => events.length > 0);
     const dig = ["@127.0.0.1", "-p", String(cluster.dnsPort), "+short", "web-0.nginx.default.svc.cluster.local"];
-    await vi.waitFor(async () => expect((await run("dig", dig)).stdout).toMatch(/^10\./));
+    await waitFor(async () => expect((await run("dig", dig)).stdout).toMatch(/^10\./));
     const { result } = await session.post("Profiler.takePreciseCoverage");
     await session.post("Profiler.stopPreciseCoverage");
     return new Set(
@@ -63,7 +64,7 @@ describe("docs/one-apply.md", () => {
     expect(steps.map(({ number }) => Number(number))).toEqual(steps.map((_, at) => at + 1));
   });
   it.each(steps)("$number: $file declares $name", ({ file, name }) => expect(isDeclared(file, name)).toBe(true));
-  it.runIf(["kubectl", "dig"].every(hasTool))("names only functions that an apply runs", async () => {
+  it.runIf(hasTool("kubectl") && hasTool("dig"))("names only functions that an apply runs", async () => {
     const ran = await functionsOfAnApply();
     expect(steps.map(({ file, name }) => `${file.replace(/\.tsx?$/, "")} ${name}`).filter((step) => !ran.has(step))).toEqual([]);
   });

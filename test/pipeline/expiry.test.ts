@@ -1,8 +1,9 @@
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { startEventExpiry } from "../../server/pipeline/expiry.js";
 import { watch } from "../../server/pipeline/watch.js";
 import { EVERYTHING } from "../../server/pipeline/selection.js";
 import { type World, world } from "./world.js";
+import { waitFor } from "../support/wait-for.js";
 
 const MINUTE = 60_000;
 const event = { involvedObject: { kind: "Pod", name: "p", namespace: "default" }, reason: "R", message: "m", type: "Normal" };
@@ -57,11 +58,11 @@ describe("pipeline: Events expire", () => {
     made.clock.advance(30 * MINUTE);
     const expiry = startEventExpiry(made.services, { clock: made.clock, sortedAtOnce: 1000 });
     await made.create("events/new", event);
-    await vi.waitFor(() => expect(made.clock.next()).toBeDefined(), { timeout: 20_000, interval: 5 });
+    await waitFor(() => expect(made.clock.next()).toBeDefined());
     const commits: string[][] = [];
     made.store.watch({ prefix: "/registry/events/", after: made.store.revision, onEvents: (events) => commits.push(events.map(({ key }) => key)) });
     made.clock.advance(31 * MINUTE);
-    await vi.waitFor(() => expect(made.store.count("/registry/events/")).toBe(1), { timeout: 20_000, interval: 5 });
+    await waitFor(() => expect(made.store.count("/registry/events/")).toBe(1));
     expect(commits.flat().join()).toBe(keys.join());
     expect(Math.max(...commits.map(({ length }) => length))).toBe(512);
     expect(made.has("events/new")).toBe(true);
@@ -77,7 +78,7 @@ describe("pipeline: Events expire", () => {
     await settled(made);
     expect(made.clock.next()).toBeUndefined();
     release();
-    await vi.waitFor(() => expect(made.clock.next()).toBeDefined(), { interval: 5 });
+    await waitFor(() => expect(made.clock.next()).toBeDefined());
     expiry.stop();
   });
 

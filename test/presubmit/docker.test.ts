@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { buildOnce, mockube } from "../cli/mockube.js";
 import { read } from "./files.js";
+import { WAIT_MS } from "../support/wait-for.js";
 
 interface Service {
   readonly command: string[];
@@ -56,7 +57,7 @@ describe("Docker", () => {
     const cluster = mockube([...args, "--port", "0", "--dns-port", "0"]);
     try {
       const [, port] = await cluster.shows(/API +https:\/\/127\.0\.0\.1:(\d+)[\s\S]*export KUBECONFIG=/);
-      const healthy = (): number | null => spawnSync(process.execPath, [flag, script.replace("6443", port)], { timeout: 10_000 }).status;
+      const healthy = (): number | null => spawnSync(process.execPath, [flag, script.replace("6443", port)], { timeout: WAIT_MS }).status;
       expect(healthy()).toBe(0);
       cluster.kill("SIGTERM");
       expect((await cluster.ended).code).toBe(0);

@@ -1,6 +1,7 @@
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import { Api } from "../support/http.js";
+import { waitFor } from "../support/wait-for.js";
 
 let cluster: Cluster;
 let api: Api;
@@ -37,7 +38,7 @@ describe("/metrics", () => {
       body: { apiVersion: "v1", kind: "ConfigMap", metadata },
       type: "application/apply-patch+yaml",
     });
-    await vi.waitFor(async () => {
+    await waitFor(async () => {
       const lines = await metrics();
       const counts = [
         total(201, "POST", "resource"),
@@ -84,11 +85,11 @@ describe("/metrics", () => {
   it("counts watches while they run, and what they send", async () => {
     const open = `apiserver_longrunning_requests{component="apiserver",group="",${about("WATCH", "cluster", "secrets")}}`;
     const ended = api.watch("/api/v1/secrets?watch=1", (events) => events.length > 0);
-    await vi.waitFor(async () => expect(readingOf(await metrics(), open)).toBe(1));
+    await waitFor(async () => expect(readingOf(await metrics(), open)).toBe(1));
     await api.ask("POST", "/api/v1/namespaces/default/secrets", { body: { metadata: { name: "a" } } });
     await ended;
     expect(readingOf(await metrics(), 'apiserver_watch_events_total{group="",resource="secrets",version="v1"}')).toBe(1);
-    await vi.waitFor(async () => expect(readingOf(await metrics(), open)).toBe(0));
+    await waitFor(async () => expect(readingOf(await metrics(), open)).toBe(0));
   });
 
   it("clients make no series of their own", async () => {

@@ -1,6 +1,6 @@
 /** Packages as people get them, and places outside the repository to try them in. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { ROOT } from "../presubmit/files.js";
@@ -12,15 +12,21 @@ export const release = (out: string, repository: string): string =>
     encoding: "utf8",
   });
 
+/** A folder with the same programs, except mockube. `npm link` puts it next to node and npm, so the folder cannot just be left off the PATH. */
+function withoutMockube(folder: string): string {
+  if (!existsSync(path.join(folder, "mockube"))) return folder;
+  const mirror = project({});
+  for (const name of readdirSync(folder)) if (name !== "mockube") symlinkSync(path.resolve(folder, name), path.join(mirror, name));
+  return mirror;
+}
+
 /** The machine as it is, without a mockube and without what `npm test` says to its children. Nothing is downloaded. */
 export function surroundings(): NodeJS.ProcessEnv {
   const { PATH = "", ...env } = process.env;
   const others = Object.entries(env).filter(([name]) => !/^(npm_|MOCKUBE_|KUBECONFIG$|INIT_CWD$|NODE_)/i.test(name));
   return {
     ...Object.fromEntries(others),
-    PATH: PATH.split(path.delimiter)
-      .filter((folder) => !existsSync(path.join(folder, "mockube")))
-      .join(path.delimiter),
+    PATH: PATH.split(path.delimiter).map(withoutMockube).join(path.delimiter),
     // npm takes FOLDER/FILE for a repository of GitHub, and would ask there: only ./FOLDER/FILE is a file
     GIT_ALLOW_PROTOCOL: "file",
     npm_config_offline: "true",

@@ -1,10 +1,11 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type OpenedStore, openStore } from "../../storage/index.js";
 import { type Database, type SqliteDriver, driver } from "../../storage/sqlite/driver.js";
 import { openFolding } from "./folding.js";
 import { contents, put, scratch } from "./helpers.js";
+import { waitFor } from "../support/wait-for.js";
 
 /** More than a WAL keeps, on a disk that is full, before it goes back into the file. */
 const LARGE = "x".repeat(300_000);
@@ -95,7 +96,7 @@ describe("storage: a file that was copied alone while it was in use", () => {
     const { store } = open(folder.path("a.db"));
     await put(store, "/a");
     await store.compact(store.revision);
-    await vi.waitFor(() => expect(readFileSync(folder.path("a.db")).includes("v@2")).toBe(true), 5000);
+    await waitFor(() => expect(readFileSync(folder.path("a.db")).includes("v@2")).toBe(true));
     await put(store, "/b");
     const { store: copy, notices } = open(alone("copy.db"));
     expect(stateOf(copy)).toEqual(["/a=v@2"]);

@@ -197,7 +197,7 @@ describe("storage: one process per file", () => {
     const before = bytesRead();
     const database = openDatabase(file, schema, { readAheadFrom: 100e6 });
     try {
-      if (!Number.isNaN(before)) await expect.poll(() => bytesRead() - before, { timeout: 20_000 }).toBeGreaterThan(200e6);
+      if (!Number.isNaN(before)) await expect.poll(() => bytesRead() - before).toBeGreaterThan(200e6);
       expect(execFileSync(process.execPath, [other, file, "read"], { encoding: "utf8" }).trim()).toBe("SQLITE_BUSY");
     } finally {
       database.close();

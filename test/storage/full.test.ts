@@ -4,6 +4,7 @@ import { type OpenedStore, openStore } from "../../storage/index.js";
 import { type Database, driver } from "../../storage/sqlite/driver.js";
 import { FileReserve } from "../../storage/sqlite/reserve.js";
 import { contents, put, remove, scratch } from "./helpers.js";
+import { waitFor } from "../support/wait-for.js";
 
 let folder: ReturnType<typeof scratch>;
 let store: OpenedStore;
@@ -30,7 +31,7 @@ beforeEach(async () => {
   store = openStore({ file, sqlite: { ...driver(), open } });
   for (let i = 0; i < 20; i++) await put(store, `/${i}`, "x".repeat(1000));
   await store.compact(store.revision);
-  await vi.waitFor(() => expect(existsSync(`${file}-reserve`)).toBe(true));
+  await waitFor(() => expect(existsSync(`${file}-reserve`)).toBe(true));
 });
 /** The disk of the machine that runs the tests has room. */
 const stayFull = () => vi.spyOn(FileReserve.prototype, "refill").mockReturnValue(false);
@@ -76,6 +77,6 @@ describe("a full disk", () => {
     leave(10_000);
     await put(store, "/new");
     expect(store.get("/new")).toBeDefined();
-    await vi.waitFor(() => expect(existsSync(`${file}-reserve`)).toBe(true));
+    await waitFor(() => expect(existsSync(`${file}-reserve`)).toBe(true));
   });
 });

@@ -1,13 +1,12 @@
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { StoredEntry } from "../../storage/entry.js";
 import { openStore, type Store } from "../../storage/index.js";
 import { contents, nextTurn, record } from "./helpers.js";
+import { waitFor } from "../support/wait-for.js";
 
 const KILOBYTE = "x".repeat(1024);
 /** Writes in one turn of the event loop. On a busy machine, a turn for each would take too long. */
 const TOGETHER = 50;
-/** The store waits until the process is idle, which other work on the machine delays. */
-const PATIENTLY = { timeout: 20_000 };
 
 /** A store with so many entries of a kilobyte, whose bytes can be made of their parsed form; `made` counts how often that was done. */
 async function filled(count: number): Promise<{ store: Store; made(): number; write(key: string, word: string): Promise<unknown> }> {
@@ -46,7 +45,7 @@ describe("storage: bytes and parsed form of one entry", () => {
     const { entries } = store.list("/");
     // those who write are not kept waiting by it
     expect(entries.every((entry) => (entry as StoredEntry).isOpen)).toBe(true);
-    await vi.waitFor(() => expect((entries[1500] as StoredEntry).isOpen).toBe(false), PATIENTLY);
+    await waitFor(() => expect((entries[1500] as StoredEntry).isOpen).toBe(false));
     expect(contents(entries)).toEqual(entries.map(({ key }, i) => `${key}=first@${i + 2}${KILOBYTE}`));
     expect(made()).toBeGreaterThan(1500);
     const fork = store.fork();

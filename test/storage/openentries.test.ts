@@ -27,7 +27,7 @@ describe("storage: open entries", () => {
     const [stopped, going] = [waitingForPause(), waitingForPause()];
     stopped.open.stop();
     vi.useFakeTimers();
-    await vi.waitFor(() => expect(going.searches).toBeGreaterThan(0), { timeout: 20_000 });
+    await vi.waitFor(() => expect(going.searches).toBeGreaterThan(0), { timeout: 60_000 });
     expect(stopped.searches).toBe(0);
   });
 
@@ -53,7 +53,7 @@ describe("storage: open entries", () => {
     const [first] = [commit(), commit()];
     expect(first.isOpen).toBe(true);
     for (let i = 0; i < 20; i++) commit();
-    await vi.waitFor(() => expect(first.isOpen).toBe(false), { interval: 1 });
+    await vi.waitFor(() => expect(first.isOpen).toBe(false), { interval: 1, timeout: 60_000 });
     const [a, b, c] = [commit(), commit(), commit()];
     expect([a, b, c].map(({ isOpen }) => isOpen)).toEqual([false, false, true]);
     expect(labelsOf(b)).toBe(labelsOf(a));

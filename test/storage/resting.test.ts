@@ -77,7 +77,7 @@ describe("storage: thousands that are seldom read", () => {
       }
     }
     await Promise.all(family.map(({ store }) => store.close()));
-  }, 60_000);
+  });
 
   it("are in the past what they were", async () => {
     const store = openStore({ file: ":memory:" });

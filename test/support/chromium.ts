@@ -2,9 +2,6 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import type { Page } from "playwright-core";
-import { CHROMIUM } from "../../bench/browser.js";
-
-if (!CHROMIUM && process.env.MOCKUBE_REQUIRE_KUBECTL) throw new Error("chromium: not found, and nothing may be skipped");
 
 /** The errors on a page from now on. Missing resources (404) are not errors. */
 export function troublesOf(page: Page): readonly string[] {

@@ -1,6 +1,7 @@
 import supertest from "supertest";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
 import { agentFor, Api, type Doc } from "./http.js";
+import { WAIT_MS } from "./wait-for.js";
 
 /** A cluster with a client. There is one agent for each cluster, which keeps connections open and checks certificates. */
 export interface Wired {
@@ -38,7 +39,7 @@ export async function wire(options: ClusterOptions = {}): Promise<Wired> {
 const EAGER_TURNS = 50;
 
 /** Repeats `read` until `holds` returns true for its result. Throws with the last result after `within` milliseconds. */
-export async function until<T>(read: () => Promise<T> | T, holds: (value: T) => boolean, within = 10_000): Promise<T> {
+export async function until<T>(read: () => Promise<T> | T, holds: (value: T) => boolean, within = WAIT_MS): Promise<T> {
   const end = performance.now() + within;
   for (let turn = 0; ; turn++) {
     const value = await read();

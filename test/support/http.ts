@@ -1,6 +1,7 @@
 import https from "node:https";
 import tls from "node:tls";
 import type { KubeObject } from "../../kinds/object.js";
+import { WAIT_MS } from "./wait-for.js";
 
 /** A JSON document from the API server. */
 // biome-ignore lint/suspicious/noExplicitAny: documents of the wire are looked into, not typed
@@ -81,7 +82,7 @@ export class Api {
   /**
    * Reads a watch until `enough` returns true for the events so far, or the connection ends. Rejects after `within` milliseconds with the events that arrived.
    */
-  watch(path: string, enough: (events: readonly WatchEvent[]) => boolean, within = 10_000, headers?: Readonly<Record<string, string>>): Promise<WatchEvent[]> {
+  watch(path: string, enough: (events: readonly WatchEvent[]) => boolean, within = WAIT_MS, headers?: Readonly<Record<string, string>>): Promise<WatchEvent[]> {
     return new Promise((resolve, reject) => {
       const events: WatchEvent[] = [];
       const done = (error?: Error): void => {

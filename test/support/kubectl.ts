@@ -2,13 +2,14 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, beforeAll, describe, it } from "vitest";
+import { afterAll, beforeAll, describe } from "vitest";
 import { findProgram } from "../../bench/program.js";
 import { type ClusterApi, connect, requireSuccess } from "../../cli/api.js";
 import { get } from "../../cli/lab/get.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
 import type { Doc, WatchEvent } from "./http.js";
 import { printed } from "./printed.js";
+import { WAIT_MS } from "./wait-for.js";
 
 /** The kubeconfig of another API server for the acceptance tests. */
 export const TARGET = process.env.MOCKUBE_TARGET;
@@ -98,7 +99,7 @@ export class Kubectl {
     const limit = setTimeout(() => {
       stderr += "it took too long";
       child.kill();
-    }, 25_000);
+    }, WAIT_MS);
     return new Promise((resolve, reject) => {
       child.on("error", reject);
       child.on("close", (code) => {
@@ -153,7 +154,7 @@ export class Kubectl {
   }
 
   /** Repeats a command until `holds` matches its output, or its error message if it fails; for `within` milliseconds at most. */
-  async until(line: string, holds: string | RegExp | ((stdout: string) => boolean), within = 20_000): Promise<string> {
+  async until(line: string, holds: string | RegExp | ((stdout: string) => boolean), within = WAIT_MS): Promise<string> {
     const end = performance.now() + within;
     for (;;) {
       const { code, stdout, stderr } = (await this.look(line)) ?? (await this.run(line));
@@ -178,7 +179,7 @@ export class Kubectl {
   }
 
   /** The events for a resource (`pods`, `apis/apps/v1:statefulsets`) after a revision, until `enough` returns true for the events so far. */
-  history(resource: string, from: string, enough: (events: readonly WatchEvent[]) => boolean, within = 20_000): Promise<WatchEvent[]> {
+  history(resource: string, from: string, enough: (events: readonly WatchEvent[]) => boolean, within = WAIT_MS): Promise<WatchEvent[]> {
     const [base, plural] = resource.includes(":") ? resource.split(":") : ["api/v1", resource];
     const child = this.start(`get --raw /${base}/namespaces/${this.namespace}/${plural}?watch=1&resourceVersion=${from}`);
     return new Promise((resolve, reject) => {
@@ -213,19 +214,13 @@ export interface AcceptanceOptions extends ClusterOptions {
 
 /**
  * Defines acceptance tests, which run on a new cluster or on MOCKUBE_TARGET. `fresh` makes a namespace, and returns a kubectl for it. Without kubectl, the
- * tests are skipped, or fail if MOCKUBE_REQUIRE_KUBECTL=1.
+ * tests are skipped.
  */
 export function acceptance(
   name: string,
   tests: (fresh: (name: string) => Promise<Kubectl>) => void,
   { oursBecause, ...options }: AcceptanceOptions = {},
 ): void {
-  if (!KUBECTL && process.env.MOCKUBE_REQUIRE_KUBECTL === "1") {
-    it(name, () => {
-      throw new Error("there is no kubectl on PATH, and MOCKUBE_REQUIRE_KUBECTL=1 says there must be");
-    });
-    return;
-  }
   if (!KUBECTL || (TARGET && oursBecause)) {
     describe.skip(`${name} (skipped: ${KUBECTL ? oursBecause : "no kubectl on PATH"})`, () => tests(() => Promise.reject(new Error("skipped"))));
     return;

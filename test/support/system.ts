@@ -1,14 +1,37 @@
 /**
- * System tests try mockube together with the machine: packages with npm, pip and Go, and terminals and sandboxes in namespaces of Linux. They are slow, and few
- * changes concern them, so `npm test` leaves them to `npm run test:system`. CI runs both.
+ * System tests are slow, or test mockube together with other software of the machine. `npm test` leaves them to `npm run test:system`. CI runs both.
  */
 export const SYSTEM_TESTS: readonly string[] = [
+  // packages and test runners
   "test/ships/image.test.ts",
   "test/ships/lines.test.ts",
+  "test/cli/package.test.ts",
+  "test/cluster/runners/runners.test.ts",
+  "test/cli/envtest/envtest.test.ts",
+  "test/cli/run/run.test.ts",
+  // labs, classes and browsers
+  "test/cli/lab/labs.test.ts",
+  "test/cli/lab/exam.test.ts",
+  "test/cli/class/class.test.ts",
   "test/cli/class/sandbox.test.ts",
   "test/cli/class/terminal/browser.test.ts",
   "test/cli/class/terminal/terminal.test.ts",
-  "test/cli/run/run.test.ts",
+  "test/cli/page/browser.test.ts",
+  "test/ui/lesson.test.ts",
+  // the commands in documents, except those in the README and the tour
+  "test/readme/docs.test.ts",
+  "test/readme/examples.test.ts",
+  "test/readme/failures.test.ts",
+  "test/readme/tutorials.test.ts",
+  "test/examples/gooperator.test.ts",
+  // the benchmark, crash loops, fuzzers and exhaustive grids
+  "test/bench/bench.test.ts",
+  "test/crash/server.test.ts",
+  "test/crash/store.test.ts",
+  "test/histories/histories.test.ts",
+  "test/wire/fuzz/fuzz.test.ts",
+  "test/dns/fuzz.test.ts",
+  "test/controllers/statefulset/invariants/grid.test.ts",
 ];
 
 const ALL = ["test/**/*.test.ts", "examples/**/*.test.ts"];

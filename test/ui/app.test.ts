@@ -26,7 +26,7 @@ const front: Glimpse = { kind: "Deployment", namespace: "default", name: "front"
 const EVENT = { kind: "Event", namespace: "default", reason: "Odd", count: 1, last: 0 } as const;
 const COURSE: LabCourse = { title: "Pods", intro: "", step: 0, begun: 1, steps: 2, now: { title: "One", text: "Do it." }, terminal: false, language: "en" };
 
-const SOON = { timeout: 10_000, interval: 5 };
+const SOON = { timeout: 60_000, interval: 5 };
 
 /** A server that tells a film, and counts who follows it. */
 class FakeServer implements PageApi {

@@ -6,11 +6,12 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CHROMIUM, openChromium } from "../../bench/browser.js";
 import { mockube, type Started } from "../cli/mockube.js";
 import { barriersOn, troublesOf } from "../support/chromium.js";
+import { WAIT_MS } from "../support/wait-for.js";
 
 /** What a browser may load before a lesson can begin. */
 const MOST_BYTES = 400_000;
 /** Commands of a lesson wait for pods. */
-const PATIENCE = { timeout: 25_000 };
+const PATIENCE = { timeout: WAIT_MS };
 
 describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
   let home: string;
@@ -96,5 +97,5 @@ describe.runIf(CHROMIUM)("the article's lesson, played in a browser", () => {
     await page.locator(".StatefulSet .slot.ready", { hasText: "redis-1" }).waitFor(PATIENCE);
     expect(await barriersOn(page)).toEqual([]);
     expect(troubles).toEqual([]);
-  }, 90_000);
+  });
 });

@@ -46,5 +46,5 @@ describe("a bad day", () => {
     silent.resume();
     await new Promise<void>((resolve) => silent.on("data", (data) => data.subarray(-5).toString() === "0\r\n\r\n" && resolve()));
     silent.destroy();
-  }, 60_000);
+  });
 });

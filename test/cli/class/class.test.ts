@@ -57,7 +57,7 @@ beforeAll(async () => {
     pace: "instant",
   });
   await writeHandouts(folder, opened.learners);
-}, 60_000);
+});
 afterAll(async () => {
   await opened?.stop();
   rmSync(folder, { recursive: true, force: true });

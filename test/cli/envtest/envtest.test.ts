@@ -27,7 +27,7 @@ beforeAll(async () => {
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(certificates, name), text);
   writeFileSync(path.join(dir, "tokens"), 'secret,admin,1,"system:masters"\n');
-}, 120_000);
+});
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 /** With our folder as the temporary one, and a user who may do everything. */
@@ -142,7 +142,7 @@ describe("a control plane for envtest", () => {
     const there = await suite([], { MOCKUBE_CONTROLLERS: "gc, namespace" });
     await there.ask("POST", "/api/v1/namespaces", { metadata: { name: "going" } });
     await there.ask("DELETE", "/api/v1/namespaces/going");
-    await expect.poll(async () => (await there.ask("GET", "/api/v1/namespaces/going")).code, { timeout: 10_000 }).toBe(404);
+    await expect.poll(async () => (await there.ask("GET", "/api/v1/namespaces/going")).code).toBe(404);
     // nobody needs any
     expect((await there.ask("GET", "/api/v1/nodes")).body.items).toEqual([]);
     await there.stop();
@@ -151,7 +151,7 @@ describe("a control plane for envtest", () => {
     const there = await suite([], { MOCKUBE_CONTROLLERS: "all" });
     const pod = { metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "nginx" }] } };
     await there.ask("POST", "/api/v1/namespaces/default/pods", pod);
-    await expect.poll(async () => (await there.ask("GET", "/api/v1/namespaces/default/pods/web")).body.status.phase, { timeout: 10_000 }).toBe("Running");
+    await expect.poll(async () => (await there.ask("GET", "/api/v1/namespaces/default/pods/web")).body.status.phase).toBe("Running");
     await there.stop();
   });
   it.each([
@@ -168,7 +168,7 @@ describe("a control plane for envtest", () => {
     const env = { DATA_DIR: path.join(dir, "own") };
     const killed = await Promise.all([suite(), suite(), suite([], env)]);
     for (const { pid } of killed) process.kill(pid, "SIGKILL");
-    await expect.poll(() => killed.flatMap(({ pids }) => pids).filter(isAlive), { timeout: 10_000 }).toEqual([]);
+    await expect.poll(() => killed.flatMap(({ pids }) => pids).filter(isAlive)).toEqual([]);
     expect(killed.flatMap(({ folders }) => folders).filter(existsSync)).toEqual([]);
     // envtest did not make this one
     expect(existsSync(env.DATA_DIR)).toBe(true);
@@ -177,7 +177,7 @@ describe("a control plane for envtest", () => {
     const there = await suite();
     process.kill(there.pids[which], "SIGKILL");
     process.kill(there.pid, "SIGKILL");
-    await expect.poll(() => there.pids.filter(isAlive), { timeout: 10_000 }).toEqual([]);
+    await expect.poll(() => there.pids.filter(isAlive)).toEqual([]);
     expect(there.folders.filter(existsSync)).toEqual([]);
   });
 });

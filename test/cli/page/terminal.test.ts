@@ -1,12 +1,12 @@
 import { once } from "node:events";
 import { hostname, tmpdir } from "node:os";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import WebSocket from "ws";
 import { openPages, type PageServer, sitesBy } from "../../../cli/page/server.js";
 import { terminalsFor } from "../../../cli/page/terminal.js";
 import type { TerminalMessage } from "../../../ui/terminal/said.js";
+import { waitFor } from "../../support/wait-for.js";
 
-const SOON = { timeout: 10_000, interval: 20 };
 let pages: PageServer;
 let base: string;
 
@@ -47,7 +47,7 @@ describe("the terminal of the page", () => {
     await new Promise((resolve) => socket.once("open", resolve));
     say(socket, { columns: 123, rows: 45 });
     say(socket, { keys: "stty size\r" });
-    await vi.waitFor(() => expect(text()).toContain("45 123"), SOON);
+    await waitFor(() => expect(text()).toContain("45 123"));
     say(socket, { keys: "exit\r" });
     await new Promise((resolve) => socket.once("close", resolve));
   });
@@ -56,7 +56,7 @@ describe("the terminal of the page", () => {
     const text = reading(socket);
     await new Promise((resolve) => socket.once("open", resolve));
     say(socket, { keys: "echo; seq 1 200000\r" });
-    await vi.waitFor(() => expect(text().slice(-20)).toContain("\n200000\r\n"), SOON);
+    await waitFor(() => expect(text().slice(-20)).toContain("\n200000\r\n"));
     socket.close();
     const lines = text().split(/\r?\n/);
     const first = lines.indexOf("1");
@@ -68,11 +68,11 @@ describe("the terminal of the page", () => {
     const text = reading(socket, () => isSlow);
     await new Promise((resolve) => socket.once("open", resolve));
     say(socket, { keys: "yes\r" });
-    await vi.waitFor(() => expect(text().length).toBeGreaterThan(128 * 1024), SOON);
+    await waitFor(() => expect(text().length).toBeGreaterThan(128 * 1024));
     isSlow = false;
     say(socket, { keys: "\x03echo stopped-$((6 * 7))\r" });
     say(socket, { read: text().length });
-    await vi.waitFor(() => expect(text()).toContain("stopped-42"), SOON);
+    await waitFor(() => expect(text()).toContain("stopped-42"));
     expect(text().length).toBeLessThan(2 * 1024 * 1024);
     socket.close();
   });
@@ -89,9 +89,9 @@ describe("the terminal of the page", () => {
     const text = reading(socket);
     await new Promise((resolve) => socket.once("open", resolve));
     say(socket, { keys: 'sh -c "echo pid=\\$\\$; exec sleep 600"\r' });
-    const pid = await vi.waitFor(() => Number(/pid=(\d+)/.exec(text())?.[1] ?? expect.fail("no pid yet")), SOON);
+    const pid = await waitFor(() => Number(/pid=(\d+)/.exec(text())?.[1] ?? expect.fail("no pid yet")));
     socket.close();
-    await vi.waitFor(() => expect(() => process.kill(pid, 0)).toThrow("ESRCH"), SOON);
+    await waitFor(() => expect(() => process.kill(pid, 0)).toThrow("ESRCH"));
   });
   it.each([
     ["no JSON", "{"],
@@ -107,7 +107,7 @@ describe("the terminal of the page", () => {
     const text = reading(next);
     await new Promise((resolve) => next.once("open", resolve));
     say(next, { keys: "echo $((6 * 7))\r" });
-    await vi.waitFor(() => expect(text()).toContain("42"), SOON);
+    await waitFor(() => expect(text()).toContain("42"));
     next.close();
   });
   it.each([

@@ -22,8 +22,7 @@ function hasNamespaces(): boolean {
   try {
     execFileSync("unshare", ["--map-root-user", "--net", "--mount", "true"], { stdio: "ignore" });
     return true;
-  } catch (error) {
-    if (process.env.MOCKUBE_REQUIRE_KUBECTL) throw error;
+  } catch {
     return false;
   }
 }

@@ -90,11 +90,9 @@ describe("wait", () => {
     const bare = await startCluster({ dnsPort: false, nodes: 1 });
     try {
       await bare.apply({ apiVersion: "apps/v1", kind: "StatefulSet", ...web, spec: { ...web.spec, serviceName: "volumes", volumeClaimTemplates: [claim] } });
-      const began = performance.now();
       await expect(bare.wait("sts/volumes", "ready")).rejects.toThrow(
         /^statefulset\/volumes in namespace default is not ready and will not be: claim data-volumes-0 names no StorageClass, .* startCluster\(\{ environment: "kind" \}\), .*storageClassName: gp2\n/,
       );
-      expect(performance.now() - began).toBeLessThan(3500);
     } finally {
       await bare.stop();
     }

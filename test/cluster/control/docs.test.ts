@@ -4,10 +4,10 @@ import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { hasTool } from "../../cli/mockube.js";
 import { read, ROOT } from "../../presubmit/files.js";
 import { marked } from "../../readme/markdown.js";
 import { type Wired, wire } from "../../support/cluster.js";
+import { hasTool } from "../../support/tools.js";
 
 let wired: Wired;
 let folder: string;
@@ -22,7 +22,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-it.runIf(["kubectl", "curl"].every(hasTool))("docs/control.md: each request of the page is answered", async () => {
+it.runIf(hasTool("kubectl") && hasTool("curl"))("docs/control.md: each request of the page is answered", async () => {
   const session = (marked(read("docs/control.md"), "sh session") as string).replaceAll(/^ask .*$/gm, "$&\necho");
   const { stdout } = await promisify(execFile)("bash", ["-ec", session], { cwd: folder, env: { ...process.env, KUBECONFIG: path.join(folder, "kubeconfig") } });
   // curl gets it laid out for readers

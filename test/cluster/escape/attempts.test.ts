@@ -18,7 +18,7 @@ beforeAll(async () => {
   m = await machine();
   await m.create("persistentvolumeclaims", claim("data", { storageClassName: "standard" }));
   await m.createPod("web", { containers: [{ volumeMounts: MOUNTS }], volumes: VOLUMES });
-}, 30_000);
+});
 afterAll(() => m.stop());
 
 /** Tries it from each volume in turn; the result is all that was written. */

@@ -12,7 +12,7 @@ let before: unknown;
 beforeAll(async () => {
   m = await machine();
   before = all(m.outside);
-}, 30_000);
+});
 afterAll(() => m.stop());
 
 const DATA = [{ name: "v", persistentVolumeClaim: { claimName: "data" } }];

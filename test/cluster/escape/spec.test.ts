@@ -9,7 +9,7 @@ beforeAll(async () => {
   vi.stubEnv("MOCKUBE_TEST_MARK", MARK);
   m = await machine();
   before = all(m.outside);
-}, 30_000);
+});
 afterAll(async () => {
   vi.unstubAllEnvs();
   await m.stop();

@@ -4,11 +4,12 @@ import { connect as connectPlainly } from "node:net";
 import os from "node:os";
 import path from "node:path";
 import { connect } from "node:tls";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import WebSocket from "ws";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import type { KeyAndCert } from "../../../server/auth/ca.js";
 import { authority, issue } from "../../support/pki.js";
+import { waitFor } from "../../support/wait-for.js";
 
 const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-entrance-"));
 const file = path.join(folder, "ca.crt");
@@ -60,7 +61,7 @@ describe("forks share their way in", () => {
     expect(await whoAmI(fork, jane)).toBe("jane");
     expect(await whoAmI(fork, joe)).toBeUndefined();
     writeFileSync(file, second.cert);
-    await vi.waitFor(async () => expect(await whoAmI(fork, joe)).toBe("joe"), { timeout: 10_000 });
+    await waitFor(async () => expect(await whoAmI(fork, joe)).toBe("joe"));
     expect(await whoAmI(fork, jane)).toBeUndefined();
   });
   it("connections can change to another protocol", async () => {

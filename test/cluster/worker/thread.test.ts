@@ -7,6 +7,7 @@ import type { Worker } from "node:worker_threads";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ThreadCluster } from "../../../cluster/index.js";
 import { buildOnce } from "../../cli/mockube.js";
+import { WAIT_MS } from "../../support/wait-for.js";
 
 // a thread begins with a file that Node can read, so this is the built library
 let library: typeof import("../../../cluster/index.js");
@@ -30,7 +31,7 @@ const ask = ({ url, token }: ThreadCluster, route: string) =>
     execFileSync(
       process.execPath,
       ["-e", `fetch("${url}${route}", { headers: { authorization: "Bearer ${token}" } }).then((reply) => reply.text()).then(console.log)`],
-      { encoding: "utf8", timeout: 10_000, stdio: ["ignore", "pipe", "ignore"], env: { ...process.env, NODE_TLS_REJECT_UNAUTHORIZED: "0" } },
+      { encoding: "utf8", timeout: WAIT_MS, stdio: ["ignore", "pipe", "ignore"], env: { ...process.env, NODE_TLS_REJECT_UNAUTHORIZED: "0" } },
     ),
   );
 
@@ -146,7 +147,7 @@ describe("a cluster in a thread", () => {
     const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-thread-"));
     try {
       const program = `require(${JSON.stringify(file.replace(/js$/, "cjs"))}).startClusterInThread().then(async (one) => { (await one.fork()).kubeconfigFile; console.log("up"); ${end} });`;
-      const { stdout, status } = spawnSync(process.execPath, ["-e", program], { encoding: "utf8", timeout: 25_000, env: { ...process.env, TMPDIR: folder } });
+      const { stdout, status } = spawnSync(process.execPath, ["-e", program], { encoding: "utf8", timeout: WAIT_MS, env: { ...process.env, TMPDIR: folder } });
       expect({ stdout, status }).toEqual({ stdout: "up\n", status: end.startsWith("throw") ? 1 : 0 });
       expect(readdirSync(folder)).toEqual([]);
     } finally {

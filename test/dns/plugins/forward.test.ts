@@ -169,7 +169,7 @@ describe("DNS: forward", () => {
       return other.encode({ type: "response", id: query.id, questions: query.questions, ...address("10.0.0.2") });
     });
     ends.push(() => back.stop());
-    await expect.poll(async () => shown(await ask()), { interval: 2, timeout: 5000 }).toEqual(["a.example.org. 60 A 10.0.0.2"]);
+    await expect.poll(async () => shown(await ask()), { interval: 2 }).toEqual(["a.example.org. 60 A 10.0.0.2"]);
     expect(metrics.text()).toMatch(new RegExp(`coredns_proxy_healthcheck_failures_total\\{proxy_name="forward",to="${gone.at}"\\} [1-9]`));
   });
 

@@ -1,9 +1,10 @@
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it } from "vitest";
 import { createMetrics } from "../../../dns/metrics.js";
 import type { DnsPlugin, SetupContext } from "../../../dns/plugin.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
 import { freePort } from "../../support/ports.js";
 import { faultOf, pluginsOf } from "../corefile/support.js";
+import { waitFor } from "../../support/wait-for.js";
 
 const running: DnsPlugin[] = [];
 afterEach(async () => {
@@ -58,7 +59,7 @@ describe("DNS: health, ready and prometheus", () => {
     await expect(start(`health :${port}`)).rejects.toMatchObject({ code: "EADDRINUSE" });
     for (const plugin of running.splice(0)) await plugin.stop?.();
     // a process that another thread starts has our sockets, too, until it becomes another program
-    await vi.waitFor(() => start(`health :${port}`), { interval: 20 });
+    await waitFor(() => start(`health :${port}`));
     expect(await get(port, "/health")).toBe("200 OK");
   });
 

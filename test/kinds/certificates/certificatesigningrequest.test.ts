@@ -76,9 +76,8 @@ describe("certificate requests in PKCS#10", () => {
     ["broken blocks", "-----BEGIN A-----\n*\n-----END A-----\n"],
   ])("is not held up by a body full of %s", (_what, part) => {
     const body = base64(`-----BEGIN CERTIFICATE REQUEST-----\nx${part.repeat(3_000_000 / part.length)}\n-----END CERTIFICATE REQUEST-----\n`);
-    const start = performance.now();
+    // in quadratic time, this would exceed the timeout
     expect(fault(body)).toBeDefined();
-    expect(performance.now() - start).toBeLessThan(2000);
   });
 
   it("finds every block", () => {

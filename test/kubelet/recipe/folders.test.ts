@@ -1,8 +1,9 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it } from "vitest";
 import { createFolders } from "../../../kubelet/inside/folders.js";
+import { waitFor } from "../../support/wait-for.js";
 
 describe("folders of pods and nodes", () => {
   const made: string[] = [];
@@ -72,7 +73,7 @@ describe("folders of pods and nodes", () => {
     expect(folders.pods()).toEqual(["uid-0", "uid-1"]);
     folders.remove("pod", "uid-0");
     folders.remove("node", "none");
-    await vi.waitFor(() => expect(["uid-0", ".uid-0.owners", "uid-1"].map((name) => existsSync(join(folder, "pods", name)))).toEqual([false, false, true]));
+    await waitFor(() => expect(["uid-0", ".uid-0.owners", "uid-1"].map((name) => existsSync(join(folder, "pods", name)))).toEqual([false, false, true]));
   });
 
   it.each(["..", "a/b", "", ".hidden"])("%j is no name", (name) => expect(() => createFolders("/state").path("pod", name)).toThrow("is no name of a pod"));

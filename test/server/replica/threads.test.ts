@@ -19,7 +19,7 @@ afterAll(async () => {
 });
 
 /** The machine may have other work. */
-const PATIENTLY = { timeoutMs: 25_000 };
+const PATIENTLY = { timeoutMs: 60_000 };
 const MAPS = "/api/v1/namespaces/default/configmaps";
 const many = <T>(count: number, make: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => make(i));
 

@@ -3,6 +3,7 @@ import { startBoard } from "../../../ui/class/board.js";
 import type { Board } from "../../../ui/class/state.js";
 import { PageRefusal, type PageApi } from "../../../ui/server.js";
 import { openBrowser, readAloud } from "../browser.js";
+import { waitFor } from "../../support/wait-for.js";
 
 const ana = { id: "ana", name: "Ana", page: "/#x", code: "abc-def", step: 0, vain: 0, quietMs: 0, hasCome: true };
 const board: Board = { title: "Pods", steps: 2, minutes: 10, language: "en", url: "http://class/", learners: [ana] };
@@ -21,7 +22,7 @@ function open(answer: (path: string) => unknown) {
     return answer(path) as never;
   };
   startBoard(page, { ask } as unknown as PageApi, end.signal);
-  return { page, asked, shown: (text: string) => vi.waitFor(() => expect(readAloud(page)).toContain(text)) };
+  return { page, asked, shown: (text: string) => waitFor(() => expect(readAloud(page)).toContain(text)) };
 }
 
 describe("the board in a browser", () => {
@@ -34,7 +35,7 @@ describe("the board in a browser", () => {
     press();
     expect(asked).toEqual(["/board"]);
     press();
-    await vi.waitFor(() => expect(asked).toEqual(["/board", "/board/reset?learner=ana", "/board"]));
+    await waitFor(() => expect(asked).toEqual(["/board", "/board/reset?learner=ana", "/board"]));
     expect(confirm).toHaveBeenLastCalledWith(expect.stringContaining("What Ana has done since then is gone."));
     vi.unstubAllGlobals();
   });

@@ -53,7 +53,7 @@ async function play(page: Page): Promise<void> {
       openClass({ folder, address, names, lab: "deployment-or-statefulset", port: 0, language: "en", pace: "brisk", sandbox: SANDBOX }),
       openChromium(),
     ]);
-  }, 60_000);
+  });
   afterAll(async () => {
     await browser?.close();
     await opened?.stop();
@@ -73,7 +73,7 @@ async function play(page: Page): Promise<void> {
       await press(page, "Open my page");
       await onScreen(page, "~$");
     }
-  }, 60_000);
+  });
   it("goes from the first step to the last", async () => {
     await Promise.all(pages.slice(0, 2).map(play));
     // the third learner has done nothing

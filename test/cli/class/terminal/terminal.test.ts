@@ -93,7 +93,7 @@ describeSandboxed("a learner's terminal", () => {
     });
     screen = new Screen(opened.learners[0].link);
     await screen.shows(/you:~\$ /);
-  }, 60_000);
+  });
   afterAll(async () => {
     await screen?.close();
     await opened?.stop();

@@ -92,9 +92,10 @@ describe("redis: what it is made of", () => {
     expect(() => new RedisReader().push(Buffer.from(text))).toThrow(`ERR Protocol error: ${why}`);
   });
   it("reads words quickly, whatever is typed", () => {
-    const from = performance.now();
-    for (const text of ['"'.repeat(50_000), "'a".repeat(50_000), " ".repeat(50_000), `"${"\\".repeat(50_001)}`, 'a"'.repeat(50_000)]) wordsOf(text);
-    expect(performance.now() - from).toBeLessThan(1000);
+    // in quadratic time, this would exceed the timeout
+    const size = 1_000_000;
+    const texts = ['"'.repeat(size), "'a".repeat(size), " ".repeat(size), `"${"\\".repeat(size + 1)}`, 'a"'.repeat(size)];
+    expect(texts.map((text) => wordsOf(text)?.length)).toEqual([undefined, undefined, 0, undefined, 1]);
   });
   it("writes what it can read again", () => {
     const data: readonly RedisData[] = [
