@@ -86,7 +86,8 @@ const commonJS = {
   format: "cjs",
   outExtension: { ".js": ".cjs" },
   define: { ...common.define, "import.meta.url": "__moduleUrl" },
-  banner: { js: 'const __moduleUrl = require("node:url").pathToFileURL(__filename).href;' },
+  // without the prefix node:, so that an old Node gets as far as the message about its version
+  banner: { js: 'const __moduleUrl = require("url").pathToFileURL(__filename).href;' },
 };
 await build({ ...commonJS, entryPoints: { "cli/shared": "cli/script/shared.ts" } });
 // an old Node must be able to parse this file, which reports the required version

@@ -115,10 +115,10 @@ describe("an unsupported version of Node", () => {
     expect(await run(["up", "--memory"], onNode("18.20.5"))).toEqual({ code: 1, stdout: "", stderr: `${required}, but this is Node 18.20.5\n` });
   });
   it("gets a warning if mockube may run on it", async () => {
-    const started = mockube(["up", "--memory", "--port", "0", "--dns-port", "0", "--no-page"], onNode("21.7.3"));
-    await started.shows(/export KUBECONFIG=/);
-    started.kill("SIGINT");
-    expect((await started.ended).stderr).toContain(`Warning: ${required}, but this is Node 21.7.3\n`);
+    const started = mockube([...UP, "--memory"], onNode("21.7.3"));
+    running.push(started);
+    await started.shows(/mockube is ready/);
+    expect(await stopped(started)).toContain(`Warning: ${required}, but this is Node 21.7.3\n`);
   });
 });
 
