@@ -181,6 +181,7 @@ async function up(given: UpFlags, command: Command): Promise<void> {
     });
   } catch (error) {
     progress.fail();
+    warn(...notices);
     await removeEmpty(made);
     if (error instanceof StorageError && error.code === "locked")
       throw new CliError(

@@ -30,6 +30,7 @@ import { skippingClock } from "./skipping/clock.js";
 import { removeStaging, rollBackFiles } from "./snapshots/staging.js";
 import { removeFolder, temporaryFolder } from "./temporary/index.js";
 import { createUndo, type ShutdownStack } from "./undo.js";
+import { beginUpgrade, type Upgrade } from "./upgrade.js";
 import { keepVersion, versionFor } from "./versionfile.js";
 
 /**
@@ -43,7 +44,9 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
   const settings = settingsOf(options);
   const { log, environment, ranges } = settings;
   const brought = await readStartObjects(options.from);
+  const onNotice = options.onNotice ?? ((notice: string) => log.warn({}, notice));
   const undo = createUndo();
+  let upgrade: Upgrade | undefined;
   let cleanUp: (() => void) | undefined;
   try {
     progress("Opening the store");
@@ -54,7 +57,6 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
     else undo.add(() => removeFolder(scratch));
     const kept = folder === undefined ? undefined : clockFile(folder);
     const clock = await clockOf(options.clock ?? "real", kept);
-    const onNotice = options.onNotice ?? ((notice: string) => log.warn({}, notice));
     const file = folder ? path.join(folder, "store.db") : ":memory:";
     const store = openStore({ file, fsync: options.fsync, seldomRead: storagePrefix(event), onNotice });
     undo.add(() => store.close());
@@ -64,6 +66,8 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
       rollBackFiles(folder, store);
       await removeStaging(folder, store).catch((error) => onNotice(`the staging folder of a restore was not removed: ${error.message}`));
     }
+    const previous = versionFor(folder, undefined);
+    if (folder && store.count("") > 0 && previous !== options.kubernetesVersion) upgrade = beginUpgrade(folder, store, previous);
     if (folder) keepVersion(folder, options.kubernetesVersion);
     if (options.fromSnapshot !== undefined) {
       const { restoreSnapshot } = await import("./etcd/restore.js");
@@ -145,6 +149,7 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
     for (const file of files) placed.push(await writeKubeconfig(file, connection, folder));
     // a fork made now must have the Events as well
     await settle();
+    await upgrade?.commit();
     const stop = async (): Promise<void> => {
       await plane.offspring.end();
       await undo.unwind();
@@ -153,6 +158,7 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
   } catch (error) {
     await undo.unwind();
     cleanUp?.();
+    await upgrade?.rollBack().catch((failure) => onNotice(`the upgrade to Kubernetes ${options.kubernetesVersion} was not undone: ${failure.message}`));
     throw error;
   }
 }
