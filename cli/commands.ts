@@ -1,5 +1,6 @@
 /** The commands in the order of the help. Each is loaded on demand, so that it does not wait for the others. */
 import type { Command } from "commander";
+import { CliError } from "./errors.js";
 
 type LoadCommand = () => Promise<Command>;
 
@@ -28,8 +29,18 @@ const COMMANDS: Readonly<Record<string, LoadCommand>> = {
   "envtest-assets": async () => (await import("./envtest/assets.js")).envtestAssetsCommand(),
 };
 
+/** An empty argument is usually an unset shell variable. As a name it could select every object, and as a folder the working directory. */
+function refuseEmptyArguments(_top: Command, command: Command): void {
+  if (command.opts().state === "") throw new CliError("--state may not be empty");
+  for (const [i, argument] of command.registeredArguments.entries()) {
+    // the user's own command is passed on as it is
+    if (!argument.required || argument.name() === "command") continue;
+    if ([command.processedArgs[i]].flat().includes("")) throw new CliError(`<${argument.name()}> may not be empty`);
+  }
+}
+
 /** The command that the first word names, or all commands if it names none: the help and the error for a mistyped command list them. */
 export async function commandsFor(word = ""): Promise<readonly Command[]> {
   const asked = Object.hasOwn(COMMANDS, word) ? [COMMANDS[word]] : Object.values(COMMANDS);
-  return Promise.all(asked.map((load) => load()));
+  return Promise.all(asked.map(async (load) => (await load()).hook("preAction", refuseEmptyArguments)));
 }

@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { objectPath } from "../client/paths.js";
 import { STOPPED } from "../kubelet/node/status.js";
 import { type ClusterApi, addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
 import { CliError } from "./errors.js";
@@ -52,7 +53,7 @@ async function change(command: Command, flags: TargetFlags, names: readonly stri
     const is = metadata.annotations?.[STOPPED] === "true";
     if (is !== stopped) {
       const patch = { metadata: { annotations: { [STOPPED]: stopped ? "true" : null } } };
-      await requireSuccess(api.ask("PATCH", `${NODES}/${encodeURIComponent(metadata.name)}?fieldManager=mockube`, patch, "application/merge-patch+json"));
+      await requireSuccess(api.ask("PATCH", `${objectPath(NODES, metadata.name)}?fieldManager=mockube`, patch, "application/merge-patch+json"));
     }
     const said = stopped ? (is ? "is stopped already" : "stopped") : is ? "started" : "is not stopped";
     print(`node/${metadata.name} ${said}`);
@@ -64,13 +65,13 @@ async function removeNodes(names: readonly string[], flags: TargetFlags, command
   // all nodes are found before the first one goes
   for (const name of names) await find(api, name);
   for (const name of new Set(names)) {
-    await requireSuccess(api.ask("DELETE", `${NODES}/${encodeURIComponent(name)}`));
+    await requireSuccess(api.ask("DELETE", objectPath(NODES, name)));
     print(`node/${name} removed`);
   }
 }
 
 async function find(api: ClusterApi, name: string): Promise<NodeSummary> {
-  const answer = await api.ask("GET", `${NODES}/${encodeURIComponent(name)}`);
+  const answer = await api.ask("GET", objectPath(NODES, name));
   if (answer.code === 404) {
     const { items } = (await requireSuccess(api.ask("GET", NODES))) as { items: NodeSummary[] };
     const there = items.map((node) => node.metadata.name);

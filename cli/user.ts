@@ -2,6 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import path from "node:path";
 import { Command } from "commander";
+import { objectPath } from "../client/paths.js";
 import { type ClusterApi, addTargetFlags, connect, kubeconfigFiles, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
 import { CliError } from "./errors.js";
 import { print, printFile, tell } from "./print.js";
@@ -49,7 +50,7 @@ async function addUser(name: string, flags: AddFlags, command: Command): Promise
   const api = await connect(files);
   // checked first, so that no user is created whose kubeconfig cannot be written
   if (!flags.merge && output !== "-") await mayReplace(output, name);
-  const { namespace = api.namespace } = flags;
+  const namespace = flags.namespace || api.namespace;
   if (flags.role !== undefined) await bind(api, name, flags.role, namespace);
   const query = new URLSearchParams({ name, ...(flags.for ? { for: flags.for } : {}) });
   for (const group of flags.group ?? []) query.append("group", group);
@@ -66,13 +67,13 @@ const bindingName = (text: string): string => text.replace(/[/%]/g, "-");
 
 /** Binds the role, unless the user has it already. */
 async function bind(api: ClusterApi, name: string, role: string, namespace: string): Promise<void> {
-  await requireSuccess(api.ask("GET", `${RBAC}/clusterroles/${encodeURIComponent(role)}`));
+  await requireSuccess(api.ask("GET", objectPath(`${RBAC}/clusterroles`, role)));
   const binding = {
     metadata: { name: bindingName(`${name}-${role}`) },
     roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: role },
     subjects: [{ apiGroup: "rbac.authorization.k8s.io", kind: "User", name }],
   };
-  const answer = await api.ask("POST", `${RBAC}/namespaces/${encodeURIComponent(namespace)}/rolebindings`, binding);
+  const answer = await api.ask("POST", `${objectPath(`${RBAC}/namespaces`, namespace)}/rolebindings`, binding);
   if (answer.code !== 409) await requireSuccess(Promise.resolve(answer));
 }
 

@@ -51,7 +51,7 @@ async function why(words: readonly string[], flags: WhyFlags, command: Command):
   const objects = targets(words);
   const file = kubeconfigOf(command, flags);
   const api = await connect(file);
-  const namespace = flags.namespace ?? api.namespace;
+  const namespace = flags.namespace || api.namespace;
   // programs that read JSON expect the same text on each machine
   const language = flags.output === "json" && command.getOptionValueSource("language") === "default" ? "en" : flags.language;
   const told: Explanation[] = [];

@@ -1,9 +1,13 @@
 import { readdirSync, rmdirSync, rmSync } from "node:fs";
 import path from "node:path";
+import { isStagingFolder } from "./snapshots/staging.js";
 
 /** All files and folders that a cluster makes in its state folder, apart from the store. */
 const OWN = ["clock", "credentials.json", "etcd", "kubeconfig", "kubernetes-version", "logs", "nodes", "pods", "snapshots", "volumes"];
 const STORE = ["store.db", "store.db-wal", "store.db-shm", "store.db-journal", "store.db-reserve"];
+
+/** Whether a cluster makes a file or folder with this name in its state folder. */
+export const isClusterFile = (name: string): boolean => OWN.includes(name) || STORE.includes(name) || isStagingFolder(name);
 
 /**
  * To be called before a new cluster is made in a folder. The returned function removes what was made since, so that the next start can use the folder if this

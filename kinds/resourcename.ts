@@ -9,7 +9,9 @@ export type NamedKind = Pick<Kind, "group" | "version" | "resource" | "singular"
  */
 export function kindNamed<K extends NamedKind>(kinds: readonly K[], text: string): K | undefined {
   const word = text.toLowerCase();
-  const answers = (kind: K, name: string): boolean => kind.resource === name || kind.singular === name || (kind.shortNames ?? []).includes(name);
+  // some kinds have an empty singular
+  const answers = (kind: K, name: string): boolean =>
+    name !== "" && (kind.resource === name || kind.singular === name || (kind.shortNames ?? []).includes(name));
   const plain = kinds.find((kind) => answers(kind, word));
   if (plain || !word.includes(".")) return plain;
   const [name, second, ...rest] = word.split(".");

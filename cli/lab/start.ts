@@ -38,8 +38,8 @@ async function withCommand(folder: string): Promise<string> {
 
 /** Error: CliError while the lab runs, because its cluster would lose its files. */
 async function beginAnew(folder: string): Promise<void> {
-  const [{ forget }, { StorageError }] = await Promise.all([import("./forget.js"), import("../../storage/index.js")]);
-  await forget(folder).catch((error: unknown) => {
+  const [{ forgetLab }, { StorageError }] = await Promise.all([import("./forget.js"), import("../../storage/index.js")]);
+  await forgetLab(folder).catch((error: unknown) => {
     throw error instanceof StorageError ? new CliError("this lab is running: end its shell with Ctrl-D first") : error;
   });
 }

@@ -154,7 +154,7 @@ export async function runWorkload(kubeconfig: readonly string[], workload: strin
   if (!workload.includes("/")) throw new CliError(`write the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`);
   const words = withProgram(command);
   const api = await connect(kubeconfig);
-  const namespace = flags.namespace ?? api.namespace;
+  const namespace = flags.namespace || api.namespace;
   const open = linesTo(api.access);
   const line = await open("run", { workload, namespace, container: flags.container, network: flags.network });
   const run = new WorkloadRun(line, open, { flags, words, namespace, server: api.access.url });

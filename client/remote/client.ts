@@ -1,11 +1,9 @@
 /** The interface `Client` over HTTP. */
-import { nameIsPathSegment } from "../../apimachinery/names.js";
-import { quote } from "../../apimachinery/field.js";
 import { sameJson } from "../../kinds/gofmt.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { isConflict } from "../../server/errors.js";
 import type { Client, ClientDeleteOptions, ClientListOptions, ResourceClient, ResourceRef, WriteOptions } from "../client.js";
-import { resourcePath } from "../paths.js";
+import { checkedName, resourcePath } from "../paths.js";
 import { createTurns, type InTurn } from "../turns.js";
 import type { ApiConnection, Pause } from "./connection.js";
 import { listAll } from "./list.js";
@@ -87,7 +85,7 @@ class RemoteResource implements ResourceClient {
   }
 
   async get(namespace: string, name: string): Promise<KubeObject> {
-    return this.ask({ method: "GET", namespace, name: checked(name) });
+    return this.ask({ method: "GET", namespace, name: checkedName(name) });
   }
 
   list(namespace: string, options: ClientListOptions = {}): ReturnType<ResourceClient["list"]> {
@@ -107,11 +105,11 @@ class RemoteResource implements ResourceClient {
   }
 
   private async put(namespace: string, object: KubeObject, subresource: string, options?: WriteOptions): Promise<KubeObject> {
-    return this.write({ method: "PUT", namespace, name: checked(object.metadata.name), subresource, body: complete(object), options });
+    return this.write({ method: "PUT", namespace, name: checkedName(object.metadata.name), subresource, body: complete(object), options });
   }
 
   async modify(...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>): Promise<KubeObject> {
-    checked(name);
+    checkedName(name);
     const { subresource = "" } = options;
     return this.alone(namespace, name, async () => {
       let current = this.shared.informers?.present(this.ref, namespace, name) ?? (await this.get(namespace, name));
@@ -147,26 +145,26 @@ class RemoteResource implements ResourceClient {
   }
 
   async patch(...[namespace, name, type, body, options]: Parameters<ResourceClient["patch"]>): Promise<KubeObject> {
-    return this.write({ method: "PATCH", namespace, name: checked(name), subresource: options?.subresource, type, body, options });
+    return this.write({ method: "PATCH", namespace, name: checkedName(name), subresource: options?.subresource, type, body, options });
   }
 
   async delete(namespace: string, name: string, options: ClientDeleteOptions = {}): Promise<void> {
     const { gracePeriodSeconds, propagationPolicy, preconditions } = options;
     const body = { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds, propagationPolicy, preconditions };
     // the informers learn of it by their watch: the answer does not tell whether the object is gone
-    await this.ask({ method: "DELETE", namespace, name: checked(name), body, options });
+    await this.ask({ method: "DELETE", namespace, name: checkedName(name), body, options });
   }
 
   async getScale(namespace: string, name: string): Promise<KubeObject> {
-    return this.ask({ method: "GET", namespace, name: checked(name), subresource: "scale" });
+    return this.ask({ method: "GET", namespace, name: checkedName(name), subresource: "scale" });
   }
 
   async updateScale(namespace: string, scale: KubeObject, options?: WriteOptions): Promise<KubeObject> {
-    return this.ask({ method: "PUT", namespace, name: checked(scale.metadata.name), subresource: "scale", body: scale, options });
+    return this.ask({ method: "PUT", namespace, name: checkedName(scale.metadata.name), subresource: "scale", body: scale, options });
   }
 
   async createSubresource(...[namespace, name, subresource, body, options]: Parameters<ResourceClient["createSubresource"]>): Promise<KubeObject> {
-    return this.ask({ method: "POST", namespace, name: checked(name), subresource, body, options });
+    return this.ask({ method: "POST", namespace, name: checkedName(name), subresource, body, options });
   }
 }
 
@@ -174,12 +172,4 @@ class RemoteResource implements ResourceClient {
 function complete(object: KubeObject): KubeObject {
   const { managedFields = [], ...metadata } = object.metadata;
   return managedFields.some(({ manager, fieldsV1 }) => manager && !fieldsV1) ? { ...object, metadata } : object;
-}
-
-/** Without a name, a request would be about all objects. Source: client-go rest/request.go Name. */
-function checked(name = ""): string {
-  if (name === "") throw new Error("resource name may not be empty");
-  const faults = nameIsPathSegment(name, false);
-  if (faults.length > 0) throw new Error(`invalid resource name ${quote(name)}: [${faults.join(" ")}]`);
-  return name;
 }

@@ -76,7 +76,7 @@ async function applyOne(parts: CallContext, object: KubeObject, inNamespace: str
   const fault = faultOf(parts, kind, object);
   if (fault !== undefined) throw badRequest(fault);
   const metadata = Object.fromEntries(Object.entries(object.metadata).filter(([field]) => !OF_SERVER.includes(field)));
-  const namespace = kind.namespaced ? (object.metadata.namespace ?? inNamespace) : "";
+  const namespace = kind.namespaced ? object.metadata.namespace || inNamespace : "";
   const wanted = { ...object, metadata: namespace ? { ...metadata, namespace } : metadata };
   const client = parts.client.resource(kind);
   const { name } = object.metadata;
@@ -95,7 +95,7 @@ export function createApplyCall(parts: CallContext): Apply {
     for (const item of inOrder(found)) {
       const { object, source } = item;
       try {
-        applied.set(item, await applyOne(parts, object, options.namespace ?? "default"));
+        applied.set(item, await applyOne(parts, object, options.namespace || "default"));
       } catch (error) {
         throw error instanceof ApiError ? refusal(source, error) : error;
       }

@@ -1,3 +1,4 @@
+import { checkedName, checkedNamespace } from "../../client/paths.js";
 import type { KindCatalogue } from "../../kinds/catalogue.js";
 import { apiVersionOf, type Kind } from "../../kinds/kind.js";
 import { kindNamed } from "../../kinds/resourcename.js";
@@ -22,21 +23,27 @@ export interface ObjectTarget {
   readonly name: string;
 }
 
-function targetLike(kinds: KindCatalogue, { apiVersion, kind: named, metadata }: ObjectLike, inNamespace: string): ObjectTarget {
+/** An empty namespace is the default one, as for kubectl. A name that no object can have is refused, because it would pass for a deleted object. */
+const targetAt = (kind: Kind, namespace: string | undefined, name: string): ObjectTarget => ({
+  kind,
+  namespace: kind.namespaced ? checkedNamespace(namespace || "default") : "",
+  name: checkedName(name),
+});
+
+function targetLike(kinds: KindCatalogue, { apiVersion, kind: named, metadata }: ObjectLike, inNamespace?: string): ObjectTarget {
   const kind = kinds.all.find((one) => one.kind === named && apiVersionOf(one) === apiVersion);
   if (!kind || !metadata?.name) throw badRequest("an object that stands for itself has an apiVersion, a kind that the cluster serves, and a name");
-  return { kind, namespace: kind.namespaced ? (metadata.namespace ?? inNamespace) : "", name: metadata.name };
+  return targetAt(kind, metadata.namespace || inNamespace, metadata.name);
 }
 
 /** Reads `TYPE/NAME`, or takes the name from an object. Errors in kubectl's words. Source: cli-runtime pkg/resource builder splitResourceTypeName. */
-export function targetOf(kinds: KindCatalogue, given: string | ObjectLike, namespace = "default"): ObjectTarget {
+export function targetOf(kinds: KindCatalogue, given: string | ObjectLike, namespace?: string): ObjectTarget {
   if (typeof given === "object" && given !== null) return targetLike(kinds, given, namespace);
   const parts = typeof given === "string" ? given.split("/") : [];
   if (parts.length > 2) throw badRequest("arguments in resource/name form may not have more than one slash");
   const [type = "", name = ""] = parts;
   if (!type || !name) throw badRequest("arguments in resource/name form must have a single resource and name");
-  const kind = kindOf(kinds, type);
-  return { kind, namespace: kind.namespaced ? namespace : "", name };
+  return targetAt(kindOf(kinds, type), namespace, name);
 }
 
 /** `statefulset/db in namespace shop`, for messages. */

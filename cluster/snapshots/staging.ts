@@ -20,8 +20,9 @@ const FOLDER_PREFIX = ".restore-";
 const KEY_PREFIX = "/mockube/restores/";
 
 const stagingFolder = (folder: string, id: string): string => path.join(folder, FOLDER_PREFIX + id);
+export const isStagingFolder = (name: string): boolean => name.startsWith(FOLDER_PREFIX);
 const stagingIds = (folder: string): string[] =>
-  (existsSync(folder) ? readdirSync(folder) : []).filter((name) => name.startsWith(FOLDER_PREFIX)).map((name) => name.slice(FOLDER_PREFIX.length));
+  (existsSync(folder) ? readdirSync(folder) : []).filter(isStagingFolder).map((name) => name.slice(FOLDER_PREFIX.length));
 
 export interface StagedFiles {
   /** The key that must be committed with the objects. */
