@@ -237,6 +237,8 @@ export interface Containers {
   used(folder: string): number;
   /** Drops what is cached about such folders, because they were replaced while no container ran. */
   forgetDisks(): void;
+  /** All programs have been ended. Containers that start again under the same IDs get new PID namespaces. */
+  forgetProcesses(): void;
   /**
    * Connects to a port of a pod. `from`: the client's address; when absent, the connection comes from within the pod. Errors: SystemError ECONNREFUSED,
    * EHOSTUNREACH.

@@ -42,7 +42,7 @@ export function createContainers({ time, state, ask, serveNames, work = nobody, 
   const wires = new Wires(network);
   const turns = new ProgramTurns();
   let disks = new Disks(state, () => time.now());
-  const numbers = new SharedNumbers(() => time.now());
+  let numbers = new SharedNumbers(() => time.now());
   const own = programs && ownImages(programs);
   const machine = laptop && laptopImage(laptop);
   const imageOf = (name: string): Image => machine ?? own?.(name) ?? ourImageOf(name);
@@ -69,6 +69,9 @@ export function createContainers({ time, state, ask, serveNames, work = nobody, 
     used: (folder) => disks.used(folder),
     forgetDisks() {
       disks = new Disks(state, () => time.now());
+    },
+    forgetProcesses() {
+      numbers = new SharedNumbers(() => time.now());
     },
     connect: (address, port, from) => wires.connect(address, port, from),
     dial: (address, port, from) => wires.dial(address, port, from),

@@ -60,6 +60,7 @@ export function createRunner(options: RunnerOptions): Runner {
   };
   /** Pods with `shareProcessNamespace`. */
   const isShared = new WeakSet<PodRuntime>();
+  let hasStarted = false;
 
   const keeper: Keeper = {
     containers,
@@ -92,6 +93,7 @@ export function createRunner(options: RunnerOptions): Runner {
   return {
     ...createInside({ pods: options.pods, find, wake, isShared: (runtime) => isShared.has(runtime) }),
     start(pod, runtime, c) {
+      hasStarted = true;
       if (pod.spec?.shareProcessNamespace) isShared.add(runtime);
       // an ephemeral container must find the processes of the container that it targets
       const seen = c.role === "ephemeral" && runtime.containers.find(({ spec }) => spec.name === c.spec.targetContainerName);
@@ -176,6 +178,8 @@ export function createRunner(options: RunnerOptions): Runner {
     },
     stopAll() {
       for (const runtime of options.pods()) for (const c of allOf(runtime)) c.program?.end(0);
+      // the first use of `containers` loads all programs
+      if (hasStarted) containers.forgetProcesses();
     },
   };
 }

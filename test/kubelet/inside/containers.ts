@@ -83,6 +83,7 @@ export function fakeContainers({ clock, work, programs, natures = {}, wake }: Fa
     natureOf: (image, command) => natures[command?.[0] ?? ""] ?? natures[image.replace(/^.*\/|:.*$/g, "")] ?? "acts",
     used: () => 0,
     forgetDisks() {},
+    forgetProcesses() {},
     isOwn: () => false,
     portsOf: () => [],
     kindAt: () => undefined,
