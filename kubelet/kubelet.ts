@@ -13,6 +13,8 @@ import { claimFault } from "./devices/preparing.js";
 import type { PodEvent } from "./events.js";
 import { createImageManager } from "./imagemanager.js";
 import { ConfigHistory } from "./inside/confighistory.js";
+import { nodeFolder } from "./inside/recipe/folders.js";
+import { nodeDisk } from "./inside/recipe/nodedisk.js";
 import type { Runner } from "./inside/runner.js";
 import type { AddressAllocator } from "./network.js";
 import { isBack, isStopped } from "./node/status.js";
@@ -101,6 +103,15 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
     recorder: (node) => clients.of(node).recorder,
     lookup,
     onDisk: (node, path) => inside?.place.folders.onNode(node, path),
+    createOnDisk(node, path, kind) {
+      if (!inside) return;
+      const first = () => nodeDisk(node, network.nodeIP(node), nodes.get("", node));
+      try {
+        inside.containers.create({ kind: "folder", folder: nodeFolder(inside.place, node, path), isFile: kind === "file", first });
+      } catch {
+        // the start of a container that mounts the path reports the error
+      }
+    },
     isPrepared: (pod) => inside?.place.isPrepared?.(pod, () => wake(keyOf(pod))) ?? true,
     runtimeOf: runtimes.of,
     find: runtimes.find,

@@ -235,6 +235,8 @@ export interface Containers {
   start(config: ContainerConfig): RunningContainer;
   /** How many bytes are in a folder on the machine's disk that containers have as a volume. */
   used(folder: string): number;
+  /** Creates such a folder or file if it is missing, as mounting it would. Error: SystemError. */
+  create(source: FolderSource): void;
   /** Drops what is cached about such folders, because they were replaced while no container ran. */
   forgetDisks(): void;
   /** All programs have been ended. Containers that start again under the same IDs get new PID namespaces. */

@@ -1,6 +1,7 @@
 /** The container runtime for the kubelet: makes containers from images and starts their programs. */
 import type { Containers } from "./container.js";
 import { Disks } from "./files/disk.js";
+import { folderVolume } from "./files/mounts.js";
 import { imageOf as ourImageOf } from "./images/index.js";
 import { type Image, wordsOf } from "./images/image.js";
 import { laptopImage } from "./images/laptop.js";
@@ -67,6 +68,7 @@ export function createContainers({ time, state, ask, serveNames, work = nobody, 
       return startContainer(config, imageOf, { time, turns, work: patient(work), network: own }, disks, numbers);
     },
     used: (folder) => disks.used(folder),
+    create: (source) => void folderVolume(source, disks),
     forgetDisks() {
       disks = new Disks(state, () => time.now());
     },

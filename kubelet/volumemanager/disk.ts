@@ -28,10 +28,15 @@ const isBelow = (path: string, trees: readonly string[]): boolean => trees.some(
 const isSystem = (path: string): boolean => isBelow(path, SYSTEM) && !isBelow(path, ABSENT);
 
 export class NodeDisk {
+  /** Paths that exist, but not on the machine's disk. */
   private readonly made = new Map<string, HostPathKind>();
 
-  /** `look`: finds what containers have created at a path. */
-  constructor(private readonly look: (path: string) => HostPathKind | "link" | undefined = () => undefined) {}
+  constructor(
+    /** Finds what is at a path on the machine's disk. */
+    private readonly look: (path: string) => HostPathKind | "link" | undefined = () => undefined,
+    /** Creates a path there, so that it outlives this kubelet even if no program ever mounts it. */
+    private readonly create: (path: string, kind: HostPathKind) => void = () => {},
+  ) {}
 
   /** Creates what the hostPath's type asks for, or returns why the path does not fit. Source: pkg/volume/hostpath checkTypeInternal. */
   setUp({ path, type = "" }: HostPath): string | undefined {
@@ -39,9 +44,9 @@ export class NodeDisk {
     const word = WORDS[type];
     if (word === undefined) return undefined;
     if (type.endsWith("OrCreate") && this.kindOf(at) === undefined) {
-      if (type === "DirectoryOrCreate") this.makeDirectory(at);
+      if (type === "DirectoryOrCreate") this.make(at, "directory");
       else if (this.kindOf(parentOf(at)) === undefined) return `open ${path}: no such file or directory`;
-      else this.made.set(at, "file");
+      else this.make(at, "file");
     }
     const kind = this.kindOf(at);
     // a simulated file can stand for a socket or a device of the system
@@ -52,7 +57,7 @@ export class NodeDisk {
 
   /** The container runtime creates a missing path as a directory when a container starts. */
   use({ path }: HostPath): void {
-    if (this.kindOf(clean(path)) === undefined) this.makeDirectory(clean(path));
+    if (this.kindOf(clean(path)) === undefined) this.make(clean(path), "directory");
   }
 
   private kindOf(path: string): HostPathKind | "any" | undefined {
@@ -65,7 +70,8 @@ export class NodeDisk {
     return isSystem(path) ? "any" : undefined;
   }
 
-  private makeDirectory(path: string): void {
-    for (let at = path; this.kindOf(at) === undefined; at = parentOf(at)) this.made.set(at, "directory");
+  private make(path: string, kind: HostPathKind): void {
+    this.create(path, kind);
+    for (let at = path; this.kindOf(at) === undefined; at = parentOf(at)) this.made.set(at, at === path ? kind : "directory");
   }
 }

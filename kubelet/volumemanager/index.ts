@@ -34,6 +34,8 @@ interface VolumeManagerOptions {
   lookup(namespace: string): Lookup;
   /** Finds what containers have created at a path of a node's disk. */
   onDisk(node: string, path: string): "directory" | "file" | "link" | undefined;
+  /** Creates a path on a node's disk, if that is possible. */
+  createOnDisk?(node: string, path: string, kind: "directory" | "file"): void;
   /** The runtime of a pod, which is created on the first call. */
   runtimeOf(pod: Pod): Pick<PodRuntime, "mounted" | "terminated">;
   /** The runtime of a pod, if there is one. */
@@ -79,7 +81,13 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
   const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
   const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
   const drivers = ctx.informers.informer<CSIDriver>(CSI_DRIVERS);
-  const disks = new PerNode((node) => new NodeDisk((path) => options.onDisk(node, path)));
+  const disks = new PerNode(
+    (node) =>
+      new NodeDisk(
+        (path) => options.onDisk(node, path),
+        (path, kind) => options.createOnDisk?.(node, path, kind),
+      ),
+  );
   pods.addIndex(BY_CLAIM, (pod) => (pod.spec?.nodeName ? claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`) : []));
 
   const storageOf = ({ metadata: { namespace = "" }, spec: { nodeName = "" } }: Pod) => ({

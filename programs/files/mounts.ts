@@ -79,7 +79,7 @@ function volumeOf(source: VolumeSource, disks: Disks, now: () => number, layerOf
   return { ...volume, root: root.child("file") as ContainerVolume["root"] };
 }
 
-function folderVolume(
+export function folderVolume(
   { folder: path, isFile, device = DISK.device, type = DISK.type, size, group, mode = 0o777, first }: FolderSource,
   disks: Disks,
 ): ContainerVolume {

@@ -12,6 +12,5 @@ export const normalizePath = (path: string): string => posix.normalize(`/${path}
 export const emptyDirFolder = ({ folders }: FolderContext, { metadata }: Pod, volume: string): string =>
   join(folders.path("pod", metadata.uid ?? ""), "volumes", volume);
 
-/** The folder for a path on the pod's node; `..` cannot leave the node's root. */
-export const nodeFolder = ({ folders }: FolderContext, { spec }: Pod, path: string): string =>
-  join(folders.path("node", spec.nodeName ?? ""), normalizePath(path));
+/** The folder for a path on a node; `..` cannot leave the node's root. */
+export const nodeFolder = ({ folders }: FolderContext, node: string, path: string): string => join(folders.path("node", node), normalizePath(path));

@@ -13,14 +13,14 @@ function aliasLines(aliases: readonly HostAlias[] = []): string[] {
 const text = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
 
 /** The file of a simulated node, as Docker writes it for kind's nodes. */
-export const nodeHosts = ({ spec: { nodeName }, status }: Pod): string =>
-  text([...LOCAL, "fe00::\tip6-localnet", "ff00::\tip6-mcastprefix", "ff02::1\tip6-allnodes", "ff02::2\tip6-allrouters", `${status?.hostIP}\t${nodeName}`]);
+export const nodeHosts = (name: string | undefined, address: string | undefined): string =>
+  text([...LOCAL, "fe00::\tip6-localnet", "ff00::\tip6-mcastprefix", "ff02::1\tip6-allnodes", "ff02::2\tip6-allrouters", `${address}\t${name}`]);
 
 export function hostsOf(pod: Pod, { host, domain }: PodHostname): string {
   const { spec, status } = pod;
   if (spec.hostNetwork) {
     const aliases = aliasLines(spec.hostAliases);
-    return `# Kubernetes-managed hosts file (host network).\n${nodeHosts(pod)}${aliases.length > 0 ? text(aliases) : ""}`;
+    return `# Kubernetes-managed hosts file (host network).\n${nodeHosts(spec.nodeName, status?.hostIP)}${aliases.length > 0 ? text(aliases) : ""}`;
   }
   const addresses = status?.podIPs ?? (status?.podIP ? [{ ip: status.podIP }] : []);
   return text([

@@ -1,7 +1,6 @@
 /** The first files on a simulated node's disk: those of every Linux machine that containers often mount. */
-import type { Pod } from "../../../controllers/runtime/api.js";
+import type { Node } from "../../../controllers/runtime/api.js";
 import type { FirstFile } from "../../../programs/container.js";
-import type { PodEnvironment } from "../types.js";
 import { nodeHosts } from "./hosts.js";
 import { nodeResolver } from "./resolver.js";
 
@@ -20,12 +19,12 @@ function utc(): Uint8Array {
 /** The processes of a node that scripts look for, by their numbers. */
 const PROCESSES: Readonly<Record<number, string>> = { 1: "systemd", 104: "containerd", 221: "kubelet", 390: "kube-proxy" };
 
-export function nodeDisk(around: Pick<PodEnvironment, "node">, pod: Pod): readonly FirstFile[] {
-  const { machineID = "", osImage = "" } = around.node()?.status?.nodeInfo ?? {};
+export function nodeDisk(name: string | undefined, address: string | undefined, node: Node | undefined): readonly FirstFile[] {
+  const { machineID = "", osImage = "" } = node?.status?.nodeInfo ?? {};
   const files: Readonly<Record<string, string | Uint8Array>> = {
     group: "root:x:0:\n",
-    hostname: `${pod.spec.nodeName}\n`,
-    hosts: nodeHosts(pod),
+    hostname: `${name}\n`,
+    hosts: nodeHosts(name, address),
     localtime: utc(),
     "machine-id": `${machineID}\n`,
     "os-release": `PRETTY_NAME=${JSON.stringify(osImage)}\nNAME=${JSON.stringify(osImage)}\nID=linux\n`,
@@ -36,10 +35,10 @@ export function nodeDisk(around: Pick<PodEnvironment, "node">, pod: Pod): readon
   return [
     ...[...FOLDERS, ...BELOW].map((path) => ({ path, mode: 0o755 })),
     ...Object.entries(SPECIAL).map(([path, mode]) => ({ path, mode })),
-    ...Object.entries(files).map(([name, content]) => ({ path: `etc/${name}`, mode: 0o644, content })),
-    ...Object.entries(PROCESSES).flatMap(([pid, name]) => [
+    ...Object.entries(files).map(([file, content]) => ({ path: `etc/${file}`, mode: 0o644, content })),
+    ...Object.entries(PROCESSES).flatMap(([pid, command]) => [
       { path: `proc/${pid}`, mode: 0o555 },
-      { path: `proc/${pid}/comm`, mode: 0o444, content: `${name}\n` },
+      { path: `proc/${pid}/comm`, mode: 0o444, content: `${command}\n` },
     ]),
   ];
 }

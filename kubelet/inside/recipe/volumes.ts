@@ -22,8 +22,12 @@ const TMPFS = 0o1777;
 const FOLDERS = new Set(["", "Directory", "DirectoryOrCreate"]);
 
 function onNode({ around }: ContainerStart, { path, type = "" }: Pick<HostPathVolumeSource, "path" | "type">): VolumeSource {
-  const pod = around.pod();
-  return { kind: "folder", folder: nodeFolder(around, pod, path), ...(FOLDERS.has(type) ? {} : { isFile: true }), first: () => nodeDisk(around, around.pod()) };
+  const {
+    spec: { nodeName = "" },
+    status,
+  } = around.pod();
+  const first = () => nodeDisk(nodeName, status?.hostIP, around.node());
+  return { kind: "folder", folder: nodeFolder(around, nodeName, path), ...(FOLDERS.has(type) ? {} : { isFile: true }), first };
 }
 
 /** The type of the file system on a volume's device; undefined for volumes without one, such as network volumes. */

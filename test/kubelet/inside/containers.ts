@@ -82,6 +82,7 @@ export function fakeContainers({ clock, work, programs, natures = {}, wake }: Fa
     start,
     natureOf: (image, command) => natures[command?.[0] ?? ""] ?? natures[image.replace(/^.*\/|:.*$/g, "")] ?? "acts",
     used: () => 0,
+    create() {},
     forgetDisks() {},
     forgetProcesses() {},
     isOwn: () => false,

@@ -3,15 +3,6 @@ import type { Node } from "../../../controllers/runtime/api.js";
 import { nodeDisk } from "../../../kubelet/inside/recipe/nodedisk.js";
 import { podWith, start } from "./around.js";
 
-/** As the kubelet's own: one that looks its node up by name. */
-class Around {
-  constructor(private readonly nodes: Readonly<Record<string, Node>>) {}
-
-  node(): Node | undefined {
-    return this.nodes["node-1"];
-  }
-}
-
 describe("a node's disk", () => {
   it.each([
     ["etc/hostname", "node-1\n"],
@@ -19,8 +10,7 @@ describe("a node's disk", () => {
     ["etc/os-release", 'PRETTY_NAME="Simulated"\nNAME="Simulated"\nID=linux\n'],
   ])("has %s", (path, content) => {
     const node = { metadata: { name: "node-1" }, status: { nodeInfo: { machineID: "abc", osImage: "Simulated" } } } as Node;
-    const pod = { metadata: { name: "a" }, spec: { nodeName: "node-1", containers: [] } };
-    expect(nodeDisk(new Around({ "node-1": node }), pod)).toContainEqual({ path, mode: 0o644, content });
+    expect(nodeDisk("node-1", "172.18.0.2", node)).toContainEqual({ path, mode: 0o644, content });
   });
   it.each([
     ["/", ["/host", "/host/bin", "/host/usr/bin", "/host/sbin"]],
