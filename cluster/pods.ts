@@ -200,7 +200,7 @@ export function createPods({
     server: kubelets.of,
     bind: (hear) => containers.bind(API_ADDRESS, hear),
     standIn,
-    forgetDisks: containers.forgetDisks,
+    forgetDisks: () => containers.forgetDisks(),
     stop,
   };
 }
