@@ -1,6 +1,5 @@
 /** Container logs on disk, below the state folder. */
-import { readFileSync, statSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import type { PodLogOptions } from "../../kinds/schema/api/core.v1.js";
 import type { Sink } from "../../programs/container.js";
@@ -143,6 +142,15 @@ class OpenLog implements LogWriter {
 
 const streamOf = (stream: string | undefined): OutputName | undefined => (stream === "Stdout" ? "stdout" : stream === "Stderr" ? "stderr" : undefined);
 
+/** Synchronous, because a removal that is still under way would delete the logs that a restored snapshot puts at the same path. */
+function remove(folder: string): void {
+  try {
+    rmSync(folder, { recursive: true, force: true });
+  } catch {
+    // a log that stays behind must not block its pod
+  }
+}
+
 /** `folder`: where the logs are stored. `now`: the clock in milliseconds. */
 export function createLogs({ folder, now }: { readonly folder: string; now(): number }): ContainerLogs {
   const open = new Map<string, OpenLog>();
@@ -154,7 +162,7 @@ export function createLogs({ folder, now }: { readonly folder: string; now(): nu
       const log = new OpenLog(at, now, () => open.delete(at), startedAt);
       open.set(at, log);
       // a kubelet keeps the logs of one earlier run
-      if (attempt.restarts > 1) void rm(folderOf({ ...attempt, restarts: attempt.restarts - 2 }), { recursive: true, force: true }).catch(() => {});
+      if (attempt.restarts > 1) remove(folderOf({ ...attempt, restarts: attempt.restarts - 2 }));
       return log;
     },
     read(attempt, { follow, tailLines, limitBytes, sinceSeconds, sinceTime, timestamps = false, stream }) {
@@ -206,7 +214,7 @@ export function createLogs({ folder, now }: { readonly folder: string; now(): nu
     },
     forget(uid) {
       for (const [at, log] of open) if (at.startsWith(path.join(folder, uid) + path.sep)) log.end();
-      void rm(path.join(folder, uid), { recursive: true, force: true }).catch(() => {});
+      remove(path.join(folder, uid));
     },
     stop() {
       for (const log of open.values()) log.end();
