@@ -122,10 +122,12 @@ export const connectionOf = ({ host, credentials }: ClusterIdentity, port: numbe
 interface ClusterStart extends Pick<Cluster, "port" | "made" | "context" | "stop"> {
   /** The file of the option `kubeconfig`. */
   readonly asked?: string;
+  /** The DNS port of a fork, which is open before its DNS starts. */
+  readonly dnsPort?: number | undefined;
 }
 
 /** The object that callers get for a control plane whose API server listens at `port`. */
-export function clusterOf(plane: ControlPlane, { port, asked, ...rest }: ClusterStart): Cluster {
+export function clusterOf(plane: ControlPlane, { port, dnsPort, asked, ...rest }: ClusterStart): Cluster {
   const { common, volumesDir, client, informers, clock, time, why, context } = plane;
   const connection = connectionOf(common, port);
   const kubeconfig = kubeconfigText(connection);
@@ -137,7 +139,7 @@ export function clusterOf(plane: ControlPlane, { port, asked, ...rest }: Cluster
     url: connection.server,
     port,
     get dnsPort() {
-      return plane.dns?.port;
+      return dnsPort ?? plane.dns?.port;
     },
     get dnsExtra() {
       return plane.dns?.extra ?? {};

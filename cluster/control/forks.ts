@@ -44,19 +44,6 @@ const IDLE_MS = 60 * 60_000;
 
 const FORKS = { group: "mockube.dev", resource: "forks" };
 
-/** Opens the DNS port at once. The fork's DNS starts with the first query. */
-async function openNames(plane: ControlPlane): Promise<string | undefined> {
-  const { host, options } = plane.common;
-  if (options.dnsPort === false) return undefined;
-  const { listen } = await import("../../dns/responder.js");
-  const sockets = await listen(host, 0, async (...asked) => {
-    await plane.wake?.();
-    return plane.dns?.exchange(...asked);
-  });
-  plane.undo.add(() => sockets.stop());
-  return addressOf(host, sockets.port);
-}
-
 /** The URL of a cluster, without a slash at its end. Throws 400 for an invalid URL. */
 function viaIn(query: URLSearchParams): string | undefined {
   const via = query.get("via") || undefined;
@@ -87,12 +74,13 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
       undo.add(() => fork.cluster.stop());
       // records from the beginning, even if the cluster itself does not, because tests ask for these requests
       fork.cluster.requests.clear();
-      const { token, ca, controlPort } = fork.cluster;
+      const { token, ca, controlPort, dnsPort } = fork.cluster;
       const id = `fork-${++last}`;
       const url = via === undefined ? fork.cluster.url : `${via}${BELOW}${id}`;
       const kubeconfig = kubeconfigText({ server: url, ca, token });
       const control = controlPort && addressOf(plane.common.host, controlPort);
-      const told: WireFork = { id, url, token, ca, kubeconfig, dns: await openNames(fork.plane), ...(control ? { control } : {}) };
+      const dns = dnsPort === undefined ? undefined : addressOf(plane.common.host, dnsPort);
+      const told: WireFork = { id, url, token, ca, kubeconfig, dns, ...(control ? { control } : {}) };
       if (plane.offspring.isOver) throw hasStopped();
       forks.set(id, { told, end, server: fork.server, hold: lease.hold });
       undo.add(() => forks.delete(id));

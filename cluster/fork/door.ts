@@ -45,3 +45,16 @@ export async function openDoor(plane: ControlPlane, undo: ShutdownStack): Promis
   undo.add(async () => (await guest)?.closeStreams());
   return { port, server: guestServer };
 }
+
+/** Opens a DNS port for a fork whose DNS has not started: the first query starts it. Undefined if DNS is off. */
+export async function openDnsPort(plane: ControlPlane, undo: ShutdownStack): Promise<number | undefined> {
+  const { host, options } = plane.common;
+  if (options.dnsPort === false) return undefined;
+  const { listen } = await import("../../dns/responder.js");
+  const sockets = await listen(host, 0, async (...query) => {
+    await plane.wake?.();
+    return plane.dns?.exchange(...query);
+  });
+  undo.add(() => sockets.stop());
+  return sockets.port;
+}

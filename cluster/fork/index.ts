@@ -17,7 +17,7 @@ import { type ControlPlane, createControlPlane, isManual } from "../controlplane
 import { isSkipping, skippingClock } from "../skipping/clock.js";
 import { removeFolder } from "../temporary/index.js";
 import { createUndo } from "../undo.js";
-import { openDoor } from "./door.js";
+import { openDnsPort, openDoor } from "./door.js";
 import { copyFolder } from "./folder.js";
 import { hasStopped } from "./offspring.js";
 
@@ -34,7 +34,6 @@ export const forkOf = async (origin: ControlPlane): Promise<Cluster> => (await m
 
 export interface Fork {
   readonly cluster: Cluster;
-  readonly plane: ControlPlane;
   /** The server for its port. */
   server(): Promise<Server>;
 }
@@ -71,7 +70,7 @@ export async function makeFork(origin: ControlPlane, tenancy?: Tenancy): Promise
   const open = openDoor(plane, undo).then(async (door) => {
     url = connectionOf(common, door.port).server;
     if (common.options.control) await openControl(plane, 0, () => true, undo);
-    return door;
+    return { ...door, dnsPort: await openDnsPort(plane, undo) };
   });
   const alarm = stands(plane.clock) ? undefined : systemClock.setTimeout(wake, ASLEEP_MS);
 
@@ -107,11 +106,11 @@ export async function makeFork(origin: ControlPlane, tenancy?: Tenancy): Promise
   }
 
   try {
-    const { port, server } = await open;
+    const { port, dnsPort, server } = await open;
     if (stopping) throw hasStopped();
     // if the origin has unfinished work, the fork has the same
     if (origin.context.activity.busy) void wake();
-    return { plane, server, cluster: clusterOf(plane, { port, made: false, context: undefined, stop }) };
+    return { server, cluster: clusterOf(plane, { port, dnsPort, made: false, context: undefined, stop }) };
   } catch (error) {
     await stop();
     throw error;
