@@ -18,6 +18,8 @@ export interface ServerAccess {
   readonly login?: { readonly username: string; readonly password: string };
   readonly cert?: string | Buffer;
   readonly key?: string | Buffer;
+  /** These files are read again for later requests; `cert` and `key` are used until they hold a valid pair. */
+  readonly certificateFiles?: { readonly cert: string; readonly key: string };
   /** A command that prints the user's credentials. */
   readonly plugin?: ExecPlugin;
   /** The user that requests impersonate. */
@@ -84,7 +86,17 @@ async function identityOf(user: KubeconfigUser, cluster: KubeconfigCluster, ca: 
   if (token && login) throw new KubeconfigError("username/password or bearer token may be set, but not both");
   const cert = await bytesOf(user["client-certificate-data"], user["client-certificate"]);
   const key = cert && (await bytesOf(user["client-key-data"], user["client-key"]));
+  const { "client-certificate": certFile, "client-key": keyFile } = user;
+  const certificateFiles = certFile && keyFile ? { cert: certFile, key: keyFile } : undefined;
   const plugin = user.exec && execPlugin(user.exec, cluster, ca);
   // the command is needed only if there are no other credentials
-  return { token: token || undefined, tokenFile: tokenFile || undefined, login, cert, key, plugin: token || login || cert ? undefined : plugin };
+  return {
+    token: token || undefined,
+    tokenFile: tokenFile || undefined,
+    login,
+    cert,
+    key,
+    certificateFiles,
+    plugin: token || login || cert ? undefined : plugin,
+  };
 }

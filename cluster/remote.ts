@@ -1,7 +1,8 @@
 /**
  * Connects to the API server that a kubeconfig names. All code that connects with a kubeconfig does it here, so that no field of the kubeconfig is forgotten.
- * Sources: client-go transport (transport.go, round_trippers.go, token_source.go), Go's net/http Transport.
+ * Sources: client-go transport (transport.go, cache.go, round_trippers.go, token_source.go), Go's net/http Transport.
  */
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { Agent, type ClientRequestArgs, type IncomingMessage, request } from "node:http";
@@ -17,8 +18,10 @@ type RemoteHeaders = Readonly<Record<string, string | readonly string[]>>;
 interface RemoteRequest {
   readonly headers?: RemoteHeaders;
   readonly body?: string;
-  /** The time limit in milliseconds for the beginning of an answer, and for each pause in it. */
+  /** The timeout in milliseconds for the start of the response, including the time to connect, and for each pause in it. */
   readonly patience?: number;
+  /** Aborts the request, and its response. */
+  readonly signal?: AbortSignal;
 }
 
 export interface Remote {
@@ -32,7 +35,10 @@ export interface Remote {
 }
 
 const DIAL_MS = 30_000;
+/** TCP keep-alive finds a connection whose peer has gone without closing it. */
+const KEEP_ALIVE_MS = 30_000;
 const TOKEN_FILE_MS = 60_000;
+const CERTIFICATE_FILES_MS = 1000;
 
 /** `findProxy`: finds the proxy if the access names none. */
 export function remoteServer(access: ServerAccess, findProxy: FindProxy = proxiesOf(process.env)): Remote {
@@ -45,6 +51,8 @@ export function remoteServer(access: ServerAccess, findProxy: FindProxy = proxie
   const proxy = access.proxy ? new URL(access.proxy) : access.proxy === false ? undefined : findProxy(target);
   const contexts = contextsOf(access);
   const tokenNow = tokenOf(access);
+  const certificateNow = certificateOf(access);
+  const credentials = (): Promise<Issued | undefined> => access.plugin?.issued() ?? certificateNow();
 
   const open = async ({ host: to, port: at, isSecure }: Hop, issued: Issued | undefined, over?: Socket): Promise<Socket> => {
     const name = access.servername ?? to;
@@ -62,7 +70,7 @@ export function remoteServer(access: ServerAccess, findProxy: FindProxy = proxie
     const limit = setTimeout(() => socket.destroy(late), DIAL_MS);
     try {
       await once(socket, isSecure ? "secureConnect" : "connect");
-      return socket;
+      return socket.setKeepAlive(true, KEEP_ALIVE_MS);
     } finally {
       clearTimeout(limit);
     }
@@ -87,25 +95,46 @@ export function remoteServer(access: ServerAccess, findProxy: FindProxy = proxie
   const agent = new CertificateAgent((issued) => connect(issued));
   const isWhole = isForwarded(proxy, target);
   const prefix = (isWhole ? `${protocol}//${host}` : "") + pathname.replace(/\/$/, "");
+  const send = (options: RemoteOptions, body: string | undefined, signal: AbortSignal | undefined): Promise<IncomingMessage> =>
+    new Promise((resolve, reject) => {
+      signal?.throwIfAborted();
+      const sent = request(options, resolve);
+      const fail = (error: Error): void => {
+        // a request that is still connecting emits its error only when the attempt ends
+        reject(error);
+        sent.destroy(error);
+      };
+      const abort = (): void => fail(signal?.reason);
+      const timeOut = (): void => {
+        // what has silenced this connection has probably silenced the idle ones too. Source: cmd/kubelet/app/server.go, OnHeartbeatFailure
+        agent.closeIdle();
+        fail(new Error(`${access.url} does not answer`));
+      };
+      // Node's own timeout starts only once the request has a socket
+      const timer = options.timeout ? setTimeout(timeOut, options.timeout) : undefined;
+      signal?.addEventListener("abort", abort);
+      sent.on("timeout", timeOut).on("error", reject);
+      sent.on("response", () => clearTimeout(timer));
+      sent.on("close", () => {
+        clearTimeout(timer);
+        signal?.removeEventListener("abort", abort);
+      });
+      sent.end(body);
+    });
   return {
     url: access.url,
-    async ask(method, path, { headers, body, patience } = {}) {
-      const issued = await access.plugin?.issued();
+    async ask(method, path, { headers, body, patience, signal } = {}) {
+      const issued = await credentials();
       // Node sends the body of a DELETE without its length, and the server takes it for the next request
       const length = body === undefined ? undefined : { "content-length": String(Buffer.byteLength(body)) };
       const all = { host, ...length, ...headers, ...(await headersFor(issued)), ...(isWhole && proxy && proxyHeaders(proxy)) };
       const options: RemoteOptions = { agent, issued, method, path: prefix + path, headers: all as ClientRequestArgs["headers"], timeout: patience };
-      const response = await new Promise<IncomingMessage>((resolve, reject) => {
-        const sent = request(options, resolve);
-        sent.on("timeout", () => sent.destroy(new Error(`${access.url} does not answer`)));
-        sent.on("error", reject);
-        sent.end(body);
-      });
+      const response = await send(options, body, signal);
       // the next request gets new credentials, and reports any error itself
       if (response.statusCode === 401 && issued) await access.plugin?.refused(issued).catch(() => {});
       return response;
     },
-    connect: async () => connect(await access.plugin?.issued(), true),
+    connect: async () => connect(await credentials(), true),
     headers: async () => headersFor(await access.plugin?.issued()),
     close: () => agent.destroy(),
   };
@@ -119,6 +148,10 @@ interface RemoteOptions extends ClientRequestArgs {
 class CertificateAgent extends Agent {
   constructor(private readonly open: (issued: Issued | undefined) => Promise<Socket>) {
     super({ keepAlive: true });
+  }
+
+  closeIdle(): void {
+    for (const socket of Object.values(this.freeSockets).flat()) socket?.destroy();
   }
 
   override getName(options?: RemoteOptions): string {
@@ -140,7 +173,7 @@ function contextsOf({ ca, cert, key }: ServerAccess): (issued: Issued | undefine
     if (last && last.cert === issued?.cert) return last.context;
     if (ca && !ca.includes("-----BEGIN CERTIFICATE-----")) throw new Error("unable to load root certificates: unable to parse bytes as PEM block");
     // like Go, this trusts the given certificates even if they are not certificate authorities
-    const context = createSecureContext({ ca, cert: cert ?? issued?.cert, key: key ?? issued?.key, allowPartialTrustChain: true });
+    const context = createSecureContext({ ca, cert: issued?.cert ?? cert, key: issued?.key ?? key, allowPartialTrustChain: true });
     last = { cert: issued?.cert, context };
     return context;
   };
@@ -154,6 +187,26 @@ function tokenOf({ token, tokenFile }: ServerAccess): () => Promise<string | und
     if (!tokenFile || performance.now() < until) return known;
     known = (await readFile(tokenFile, "utf8").catch(() => "")).trim() || known;
     until = performance.now() + TOKEN_FILE_MS;
+    return known;
+  };
+}
+
+/**
+ * Reads the client certificate again when its files may have changed. A rotation writes two files, so the last pair stays in use while they are missing or do
+ * not match. Source: transport.go cachingCertificateLoader.
+ */
+function certificateOf({ certificateFiles: files }: ServerAccess): () => Promise<Issued | undefined> {
+  let known: Promise<Issued | undefined> = Promise.resolve(undefined);
+  let until = 0;
+  const read = async (paths: NonNullable<typeof files>): Promise<Issued> => {
+    const [cert, key] = await Promise.all([readFile(paths.cert, "utf8"), readFile(paths.key, "utf8")]);
+    if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) throw new Error("private key does not match public key");
+    return { cert, key };
+  };
+  return () => {
+    if (!files || performance.now() < until) return known;
+    until = performance.now() + CERTIFICATE_FILES_MS;
+    known = known.then((last) => read(files).catch(() => last));
     return known;
   };
 }

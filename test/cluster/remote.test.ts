@@ -1,14 +1,16 @@
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:https";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, createServer as createTcpServer, type Socket } from "node:net";
 import os from "node:os";
 import path from "node:path";
 import type { TLSSocket } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import type { ServerAccess } from "../../cluster/access.js";
+import { readKubeconfig, type ServerAccess } from "../../cluster/access.js";
 import { wireTo } from "../../cluster/data/wire.js";
 import { remoteServer } from "../../cluster/remote.js";
 import { type Certificates, makeCertificates } from "../../server/auth/ca.js";
+import { fakeServer, json } from "../client/remote/fake.js";
 import { httpProxy, type RunningProxy, socksProxy } from "../support/proxy.js";
 import { issue } from "../support/pki.js";
 
@@ -89,6 +91,72 @@ describe("requests with a kubeconfig", () => {
     } finally {
       clock.mockRestore();
       rmSync(dir, { recursive: true, force: true });
+    }
+  });
+  it("use the client certificate that is in the files now, and the last one while they do not match", async () => {
+    const dir = mkdtempSync(path.join(os.tmpdir(), "mockube-remote-"));
+    const write = (name: string, content: string): void => writeFileSync(path.join(dir, name), content);
+    const [jane, joe] = ["jane", "joe"].map((name) => issue(`CN=${name}`, {}, certificates.ca));
+    write("cert", jane.cert);
+    write("key", jane.key);
+    write(
+      "config",
+      JSON.stringify({
+        "current-context": "c",
+        contexts: [{ name: "c", context: { cluster: "k", user: "u" } }],
+        clusters: [{ name: "k", cluster: { server: `https://127.0.0.1:${port}`, "insecure-skip-tls-verify": true } }],
+        users: [{ name: "u", user: { "client-certificate": "cert", "client-key": "key" } }],
+      }),
+    );
+    const remote = remoteServer({ ...(await readKubeconfig(path.join(dir, "config"))), proxy: false });
+    let now = 1_000_000;
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
+    const user = async (): Promise<unknown> => {
+      now += 1001;
+      for await (const _ of await remote.ask("GET", "/api"));
+      return seen.pop()?.[2];
+    };
+    try {
+      expect(await user()).toBe("jane");
+      write("cert", joe.cert);
+      expect(await user()).toBe("jane");
+      write("key", joe.key);
+      expect(await user()).toBe("joe");
+      rmSync(path.join(dir, "key"));
+      expect(await user()).toBe("joe");
+    } finally {
+      clock.mockRestore();
+      remote.close();
+      rmSync(dir, { recursive: true, force: true });
+    }
+  });
+  it("time out also while they are connecting", async () => {
+    const sockets: Socket[] = [];
+    const mute = createTcpServer((socket) => void sockets.push(socket.on("error", () => {})));
+    await once(mute.listen(0, "127.0.0.1"), "listening");
+    const url = `https://127.0.0.1:${(mute.address() as AddressInfo).port}`;
+    const accepted = once(mute, "connection");
+    try {
+      await expect(remoteServer({ url, proxy: false }).ask("GET", "/", { patience: 1 })).rejects.toThrow(`${url} does not answer`);
+    } finally {
+      await accepted;
+      for (const socket of sockets) socket.destroy();
+      mute.close();
+    }
+  });
+  it("do not reuse idle connections after a timeout", async () => {
+    const fake = await fakeServer();
+    const remote = remoteServer({ url: fake.url, proxy: false });
+    try {
+      fake.next(json({}), json({}));
+      const responses = await Promise.all([remote.ask("GET", "/a"), remote.ask("GET", "/b")]);
+      const sockets = responses.map(({ socket }) => socket);
+      for (const response of responses) for await (const _ of response);
+      await expect(remote.ask("GET", "/lost", { patience: 1 })).rejects.toThrow("does not answer");
+      expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true, true]);
+    } finally {
+      remote.close();
+      await fake.stop();
     }
   });
   it("trust the server's certificate for the name that is given, and no other", async () => {
