@@ -44,7 +44,8 @@ export async function removeNodes({ ask, nodes }: NodesTarget): Promise<number> 
   const ours = nodes.filter(isSimulated);
   await forAll(ours, async ({ metadata }) => {
     const { code, body } = await ask("DELETE", `${NODES}/${metadata.name}`);
-    if (code !== 404 && code >= 300) throw new CliError(body?.message ?? `the server answers ${code}`);
+    // a gateway's 404 does not mean that the node is gone
+    if (code >= 300 && body?.reason !== "NotFound") throw new CliError(body?.message ?? `the server answers ${code}`);
   });
   return ours.length;
 }

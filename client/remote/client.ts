@@ -45,6 +45,8 @@ const clientAs = (shared: RemoteClientParts, manager: string): Client => ({
 /** Source: client-go util/retry DefaultRetry. */
 const CONFLICT_TRIES = 5;
 const CONFLICT_PAUSE_MS = 10;
+/** For Leases and node status, so that a retry comes before the node is NotReady. Source: cmd/kubelet/app/server.go heartbeatClientConfig.Timeout. */
+const HEARTBEAT_TIMEOUT_MS = 10_000;
 
 interface RemoteCall {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
@@ -74,7 +76,8 @@ class RemoteResource implements ResourceClient {
       ...(force && { force: "true" }),
     });
     const path = resourcePath(ref, namespace, name, subresource) + (query.size > 0 ? `?${query}` : "");
-    return this.shared.send<T>({ method, path, body, type, ref, name, userAgent: manager });
+    const isHeartbeat = ref.resource === "leases" || (ref.resource === "nodes" && (method === "GET" || subresource === "status"));
+    return this.shared.send<T>({ method, path, body, type, ref, name, userAgent: manager, timeoutMs: isHeartbeat ? HEARTBEAT_TIMEOUT_MS : undefined });
   }
 
   /** Sends a write whose answer is the whole object, except for that of `scale`. */

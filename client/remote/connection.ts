@@ -10,6 +10,8 @@ interface AskedOptions {
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
   readonly patience?: number;
+  /** Aborts the request, and its response. */
+  readonly signal?: AbortSignal;
 }
 
 /** Resolves after this time, or when the signal is given. */

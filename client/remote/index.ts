@@ -19,8 +19,10 @@
  * - `as` changes the field manager and the User-Agent, not the user.
  * - `modify` begins with the object that an informer has, and asks the server if there is none. Its change runs again after a conflict with another client.
  * - An informer shows a write of this client when its promise settles, except a deletion, which the watch tells soon after.
+ * - An error has a reason only if the response was a Status: a gateway's 404 is not `NotFound`.
  * - Audit annotations stay with the server, so `annotate` is never called.
  */
 export { createRemoteClient, type RemoteClientOptions } from "./client.js";
 export type { ApiConnection } from "./connection.js";
 export { createRemoteInformers, type InformerSelection, type RemoteInformers, type RemoteInformersOptions } from "./informers.js";
+export { hasServerStatus, isRefusal } from "./refusal.js";

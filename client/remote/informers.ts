@@ -35,6 +35,8 @@ export interface RemoteInformers extends Informers, ObjectCache {
    * Rejects with an ApiError if the server refuses a list.
    */
   ready(refs: readonly ResourceRef[]): Promise<void>;
+  /** Resumes all watches at once, on new connections. After an outage, they may be in a long backoff, or on a connection that has died silently. */
+  reconnect(): void;
 }
 
 const idOf = ({ group, version, resource }: ResourceRef): string => `${group}/${version}/${resource}`;
@@ -58,6 +60,9 @@ export function createRemoteInformers(server: ApiConnection, options: RemoteInfo
     },
     present: (ref, namespace, name) => made.get(idOf(ref))?.informer.get(namespace, name),
     written: (ref, object) => made.get(idOf(ref))?.written(object),
+    reconnect() {
+      for (const informer of made.values()) informer.reconnect();
+    },
     stop() {
       for (const informer of made.values()) informer.stop();
     },

@@ -25,8 +25,8 @@ export class ReflectedInformer {
   readonly #reflectors = new Map<string, Reflector>();
   /** Informers with objects that are needed beside those of this one. */
   readonly #companions: ReflectedInformer[] = [];
-  readonly #leaving = new Set<string>();
-  readonly #stopping = new AbortController();
+  /** The namespaces that are about to be closed. Each pause has its own signal, because Node warns about more than ten listeners on one. */
+  readonly #leaving = new Map<string, AbortController>();
   readonly #keep: (object: KubeObject) => KubeObject;
 
   constructor(
@@ -61,8 +61,12 @@ export class ReflectedInformer {
     if (isSelected) this.informer.put(this.#keep(object));
   }
 
+  reconnect(): void {
+    for (const reflector of this.#reflectors.values()) reflector.reconnect();
+  }
+
   stop(): void {
-    this.#stopping.abort();
+    for (const leaving of this.#leaving.values()) leaving.abort();
     for (const reflector of this.#reflectors.values()) reflector.stop();
     this.informer.stop();
   }
@@ -93,10 +97,11 @@ export class ReflectedInformer {
     const { counts = () => true } = this.selection.beside ?? {};
     const isNeeded = (): boolean => this.neighbour?.informer.list(namespace).some(counts) === true;
     if (!this.#reflectors.has(namespace) || this.#leaving.has(namespace) || isNeeded()) return;
-    this.#leaving.add(namespace);
-    await this.options.pause(KEPT_MS, this.#stopping.signal);
+    const leaving = new AbortController();
+    this.#leaving.set(namespace, leaving);
+    await this.options.pause(KEPT_MS, leaving.signal);
     this.#leaving.delete(namespace);
-    if (this.#stopping.signal.aborted || isNeeded()) return;
+    if (leaving.signal.aborted || isNeeded()) return;
     this.#reflectors.get(namespace)?.stop();
     this.#reflectors.delete(namespace);
     this.informer.replace(namespace, [], "", true);

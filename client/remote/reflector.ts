@@ -1,12 +1,13 @@
 /** Keeps an informer as the server has the objects. Source: client-go tools/cache/reflector.go. */
 import type { IncomingMessage } from "node:http";
 import type { KubeObject } from "../../kinds/object.js";
-import { ApiError, isNotFound, type Status } from "../../server/errors.js";
+import { ApiError, isForbidden, type Status } from "../../server/errors.js";
 import { resourcePath } from "../paths.js";
 import type { ApiConnection, Pause } from "./connection.js";
+import { isServed } from "./discovery.js";
 import { isLater, type RemoteInformer } from "./informer.js";
 import { isExpired, listAll, listQuery, type ListRequest } from "./list.js";
-import { refusalOf } from "./refusal.js";
+import { hasServerStatus, refusalOf } from "./refusal.js";
 import { readJson, received, type SendRequest } from "./requests.js";
 
 export interface ReflectorOptions {
@@ -53,7 +54,9 @@ export class Reflector {
   #isInDoubt = false;
   #delay = FIRST_DELAY_MS;
   #failedAt = Number.NEGATIVE_INFINITY;
-  readonly #stopping = new AbortController();
+  #isStopped = false;
+  /** Aborts the current watch, or the pause before the next one. */
+  #attempt = new AbortController();
 
   constructor(private readonly options: ReflectorOptions) {
     this.filled = new Promise((resolve, reject) => {
@@ -69,17 +72,21 @@ export class Reflector {
     return this.#position !== undefined && isLater(version, this.#position);
   }
 
-  stop(): void {
-    this.#stopping.abort();
-    this.#settle.resolve();
+  /** Resumes the watch on a new connection, without waiting for the backoff. */
+  reconnect(): void {
+    this.#isInDoubt = true;
+    this.#attempt.abort();
   }
 
-  get #isStopped(): boolean {
-    return this.#stopping.signal.aborted;
+  stop(): void {
+    this.#isStopped = true;
+    this.#attempt.abort();
+    this.#settle.resolve();
   }
 
   async #run(): Promise<void> {
     while (!this.#isStopped) {
+      this.#attempt = new AbortController();
       try {
         if (this.#isInDoubt && this.#position !== undefined && (await this.#hasBegunAnew())) this.#position = undefined;
         this.#isInDoubt = false;
@@ -88,40 +95,50 @@ export class Reflector {
         const events = await this.#watch(this.#position);
         if (events === 0 && performance.now() - began < SHORT_MS) await this.#backOff();
       } catch (error) {
-        if (!this.#isStopped) await this.#fail(error as Error);
+        if (!this.#attempt.signal.aborted) await this.#fail(error as Error);
       }
     }
   }
 
+  /** The informer keeps its objects after any error, unless discovery confirms that the resource is not served. */
   async #fail(error: Error): Promise<void> {
     const { informer, request, report } = this.options;
-    if (!(error instanceof ApiError)) this.#isInDoubt = true;
+    if (!hasServerStatus(error)) this.#isInDoubt = true;
     else if (!PASSING.includes(error.code)) this.#position = undefined;
-    if (isNotFound(error)) {
-      // the server does not have this resource, or no longer
+    if (await this.#meansNotServed(error)) {
+      this.#position = undefined;
       informer.replace(request.namespace, [], "", true);
       this.#settle.resolve();
-    } else if (!isExpired(error)) {
+    } else if (!isExpired(error) && !this.#attempt.signal.aborted) {
       report(error);
-      if (error instanceof ApiError) this.#settle.reject(error);
+      if (hasServerStatus(error) && error.code !== 404) this.#settle.reject(error);
     }
     await this.#backOff();
   }
 
+  async #meansNotServed(error: Error): Promise<boolean> {
+    if (!(error instanceof ApiError) || error.code !== 404) return false;
+    const { send, request } = this.options;
+    // if the user may not read discovery, that refusal shows at least that the API server is answering
+    return isServed(send, request.ref, { userAgent: request.userAgent, signal: this.#attempt.signal }).then((served) => !served, isForbidden);
+  }
+
   async #backOff(): Promise<void> {
+    if (this.#attempt.signal.aborted) return;
     const now = performance.now();
     if (now - this.#failedAt > CALM_MS) this.#delay = FIRST_DELAY_MS;
     this.#failedAt = now;
     const delay = this.#delay * (1 + this.options.random());
     this.#delay = Math.min(this.#delay * 2, MAX_DELAY_MS);
-    await this.options.pause(delay, this.#stopping.signal);
+    await this.options.pause(delay, this.#attempt.signal);
   }
 
   /** Whether the server is at an earlier version than the one that was heard last. A watch from there would stay silent. */
   async #hasBegunAnew(): Promise<boolean> {
     const { send, request } = this.options;
     const { ref, namespace, userAgent } = request;
-    const { metadata } = await send<KubeObject>({ method: "GET", path: `${resourcePath(ref, namespace)}?limit=1`, ref, userAgent });
+    const path = `${resourcePath(ref, namespace)}?limit=1`;
+    const { metadata } = await send<KubeObject>({ method: "GET", path, ref, userAgent, signal: this.#attempt.signal });
     return isLater(this.#reached, metadata.resourceVersion);
   }
 
@@ -144,23 +161,19 @@ export class Reflector {
     const timeoutSeconds = String(Math.round(WATCH_SECONDS * (1 + random())));
     const query = listQuery(request, { watch: "true", allowWatchBookmarks: "true", resourceVersion, timeoutSeconds });
     const headers = { accept: "application/json", ...(userAgent && { "user-agent": userAgent }) };
-    const response = await server.ask("GET", `${resourcePath(ref, namespace)}?${query}`, { headers, patience: SILENCE_MS });
+    const response = await server.ask("GET", `${resourcePath(ref, namespace)}?${query}`, { headers, patience: SILENCE_MS, signal: this.#attempt.signal });
     if (response.statusCode !== 200) throw refusalOf(await received(response), { method: "GET", ref });
-    const end = (): void => void response.destroy();
-    this.#stopping.signal.addEventListener("abort", end);
     let events = 0;
     try {
-      if (this.#isStopped) return 0;
       for await (const lines of linesOf(response)) {
-        await this.#hear(lines.map((line) => readJson(line) as ReceivedEvent));
+        await this.#hear(lines.map(parseEvent));
         events += lines.length;
       }
     } catch (error) {
       if (error instanceof ApiError) throw error;
       this.#isInDoubt = true;
     } finally {
-      this.#stopping.signal.removeEventListener("abort", end);
-      end();
+      response.destroy();
     }
     return events;
   }
@@ -178,6 +191,13 @@ export class Reflector {
       this.#reached = this.#position ?? this.#reached;
     }
   }
+}
+
+/** Throws for a line that is not a watch event, such as a gateway's own JSON. */
+function parseEvent(line: string): ReceivedEvent {
+  const event = readJson(line) as ReceivedEvent;
+  if (event.type !== "ERROR" && !event.object?.metadata?.resourceVersion) throw new Error("not a watch event");
+  return event;
 }
 
 /** A handler that throws has a fault, and no list or watch can mend it. */

@@ -20,37 +20,31 @@ export interface ReceivedAnswer {
   readonly retryAfter?: number;
 }
 
-const REASONS: Readonly<Record<number, string>> = {
-  400: "BadRequest",
-  401: "Unauthorized",
-  403: "Forbidden",
-  404: "NotFound",
-  405: "MethodNotAllowed",
-  406: "NotAcceptable",
-  409: "Conflict",
-  415: "UnsupportedMediaType",
-  422: "Invalid",
-  429: "TooManyRequests",
-  503: "ServiceUnavailable",
-  504: "Timeout",
-};
+/**
+ * A response that the API server has probably not written: a gateway's error page, or a body that is cut off. client-go derives a reason from the HTTP code.
+ * This error has none, so that no caller takes a gateway's 404 for a deleted object, or its 409 for a conflict.
+ */
+export class UnexpectedResponse extends ApiError {}
 
-const reasonOf = (code: number, method: string): string =>
-  code === 409 && method === "POST" ? "AlreadyExists" : (REASONS[code] ?? (code >= 500 ? "InternalError" : ""));
+/** Whether the API server has considered the request and said no. Otherwise it was unreachable, unhealthy or busy, or the credentials have expired. */
+export const isRefusal = (error: unknown): boolean => hasServerStatus(error) && error.code < 500 && error.code !== 401 && error.code !== 429;
 
-/** The server's Status, or one that client-go would make where the answer has none: something between client and server may have answered. */
+/** Whether the error is a Status that the server has sent, and not a network error or a gateway's response. */
+export const hasServerStatus = (error: unknown): error is ApiError => error instanceof ApiError && !(error instanceof UnexpectedResponse);
+
+/** The server's Status, or an UnexpectedResponse with client-go's message. */
 export function refusalOf({ code, type, text, retryAfter }: ReceivedAnswer, { method, ref, name = "" }: RequestSubject): ApiError {
   const told = statusIn(text);
   if (told) return new ApiError({ ...told, code: told.code ?? code });
   const { group, resource } = ref;
   const about = [method.toLowerCase(), qualified(ref), name].filter(Boolean).join(" ");
-  return new ApiError({
+  return new UnexpectedResponse({
     kind: "Status",
     apiVersion: "v1",
     metadata: {},
     status: "Failure",
     message: refusalText(code, type, text, about),
-    reason: reasonOf(code, method),
+    reason: "",
     details: {
       ...(name && { name }),
       ...(group && { group }),

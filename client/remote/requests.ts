@@ -2,6 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { jsonText } from "../../apimachinery/exact.js";
+import type { KubeObject } from "../../kinds/object.js";
 import { parseJson } from "../../server/codec/json.js";
 import { createTurns } from "../turns.js";
 import type { ApiConnection, Pause } from "./connection.js";
@@ -14,18 +15,22 @@ export interface SentRequest extends RequestSubject {
   /** The media type of the body. */
   readonly type?: string;
   readonly userAgent?: string;
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
 }
 
 export interface RequestsOptions {
   /** How many requests may wait for an answer; 50 by default. Watches do not count. Events have places of their own, a quarter of these. */
   readonly atOnce?: number;
+  /** Called when a request has ended: with its error, or with undefined after a success. */
+  onResult?(error: Error | undefined): void;
   /** For tests, which need not wait. */
   readonly pause?: Pause;
 }
 
 const AT_ONCE = 50;
 /** Slightly longer than kube-apiserver's own limit of a minute. */
-const PATIENCE_MS = 70_000;
+const TIMEOUT_MS = 70_000;
 const MAX_RETRIES = 10;
 const BROKEN = /^(ECONNRESET|EPIPE)$/;
 
@@ -36,17 +41,17 @@ export const realPause: Pause = async (ms, signal) => {
 export type SendRequest = <T>(request: SentRequest) => Promise<T>;
 
 /** The value of the answer. Rejects with an ApiError if the server refuses, and with the system's error if there is no answer. */
-export function createRequests(server: ApiConnection, { atOnce = AT_ONCE, pause = realPause }: RequestsOptions = {}): SendRequest {
+export function createRequests(server: ApiConnection, { atOnce = AT_ONCE, pause = realPause, onResult }: RequestsOptions = {}): SendRequest {
   const inTurn = createTurns(atOnce);
   // thousands of pods that start at once have several Events each, and Leases must not wait for those
   const eventsInTurn = createTurns(Math.ceil(atOnce / 4));
   const send = async (request: SentRequest): Promise<ReceivedAnswer> => {
-    const { method, path, body, type = "application/json", userAgent } = request;
+    const { method, path, body, type = "application/json", userAgent, timeoutMs = TIMEOUT_MS, signal } = request;
     const headers = { accept: "application/json", ...(userAgent && { "user-agent": userAgent }), ...(body !== undefined && { "content-type": type }) };
     const text = body === undefined ? undefined : jsonText(body).text;
-    return received(await server.ask(method, path, { headers, body: text, patience: PATIENCE_MS }));
+    return received(await server.ask(method, path, { headers, body: text, patience: timeoutMs, signal }));
   };
-  return async <T>(request: SentRequest) => {
+  const sendWithRetries = async (request: SentRequest): Promise<unknown> => {
     for (let tries = 0; ; tries++) {
       const isLast = tries === MAX_RETRIES;
       const lane = request.ref.resource === "events" ? eventsInTurn : inTurn;
@@ -55,11 +60,16 @@ export function createRequests(server: ApiConnection, { atOnce = AT_ONCE, pause 
         if (isLast || request.method !== "GET" || !BROKEN.test(error.code ?? "")) throw error;
         return undefined;
       });
-      if (answer && answer.code < 300) return contentOf(answer, request) as T;
+      if (answer && answer.code < 300) return contentOf(answer, request);
       const seconds = answer ? waitOf(answer) : 1;
       if (answer && (isLast || seconds === undefined)) throw refusalOf(answer, request);
-      await pause((seconds ?? 0) * 1000);
+      await pause((seconds ?? 0) * 1000, request.signal);
     }
+  };
+  return <T>(request: SentRequest) => {
+    const result = sendWithRetries(request);
+    if (onResult) result.then(() => onResult(undefined), onResult);
+    return result as Promise<T>;
   };
 }
 
@@ -74,12 +84,16 @@ export async function received(response: IncomingMessage): Promise<ReceivedAnswe
   return { code, type: headers["content-type"], text, retryAfter: after && /^\d+$/.test(after) ? Number(after) : undefined };
 }
 
+/** A gateway can answer 200 with a page or with JSON of its own, and that must not pass for an object or for an empty list. */
 function contentOf(answer: ReceivedAnswer, request: RequestSubject): unknown {
   try {
-    return readJson(answer.text);
+    const content = readJson(answer.text) as Partial<KubeObject>;
+    const isList = request.method === "GET" && !request.name;
+    if (isList ? content.kind?.endsWith("List") : content.metadata) return content;
   } catch {
-    throw refusalOf(answer, request);
+    // not JSON, or not an object
   }
+  throw refusalOf(answer, request);
 }
 
 /** Outside of strings: hashes in strings often have as many digits. */

@@ -1,12 +1,18 @@
+import { getEventListeners, once } from "node:events";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { createRemoteClient, createRemoteInformers, type RemoteInformers, type RemoteInformersOptions } from "../../../client/remote/index.js";
 import { type Remote, remoteServer } from "../../../cluster/remote.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import { nameOf } from "../contract.js";
-import { cut, type FakeServer, FakeWatch, fakeServer, json, list, map, status, text } from "./fake.js";
+import { cut, type FakeAnswer, type FakeServer, FakeWatch, fakeServer, json, list, map, status, text } from "./fake.js";
 
 const MAPS = { group: "", version: "v1", resource: "configmaps" };
 const PODS = { group: "", version: "v1", resource: "pods" };
+const eventually = (check: () => void): Promise<void> => vi.waitFor(check, { interval: 5, timeout: 20_000 });
+const NO_ROUTE = text("404 page not found", 404);
+const resources = (...names: string[]): FakeAnswer => json({ kind: "APIResourceList", resources: names.map((name) => ({ name })) });
+/** A pause that only its signal ends. */
+const forever = async (_: number, signal?: AbortSignal): Promise<void> => void (await once(signal as AbortSignal, "abort"));
 
 describe("informers of a server that fails", () => {
   let fake: FakeServer;
@@ -43,14 +49,14 @@ describe("informers of a server that fails", () => {
   };
   /** Waits for what the informer tells next. */
   const told = async (...changes: string[]): Promise<void> => {
-    await vi.waitFor(() => expect(seen).toEqual(changes), { interval: 5 });
+    await eventually(() => expect(seen).toEqual(changes));
     seen.length = 0;
   };
   /** Waits until the server has got these requests, and no others. */
   const asked = async (...requests: string[]): Promise<void> => {
     const kindOf = (query: URLSearchParams): string =>
       query.get("watch") ? `watch ${query.get("resourceVersion")}` : query.get("limit") === "1" ? "look" : "list";
-    await vi.waitFor(() => expect(fake.asked.map(({ query }) => kindOf(query))).toEqual(requests), { interval: 5 });
+    await eventually(() => expect(fake.asked.map(({ query }) => kindOf(query))).toEqual(requests));
   };
 
   it("go on from the last event when a watch ends, or breaks in the midst of a line", async () => {
@@ -108,7 +114,7 @@ describe("informers of a server that fails", () => {
     fake.next(...Array.from({ length: 10 }, () => cut), ...answers, list(5, [map("a", 2)]), text("no JSON\n"), list(5, []), watch.answer);
     start();
     await told("+a2");
-    await vi.waitFor(() => expect(fake.asked).toHaveLength(19));
+    await eventually(() => expect(fake.asked).toHaveLength(19));
     expect(troubles.map((trouble) => trouble.slice(0, 40))).toEqual([
       "socket hang up",
       "it is InternalError",
@@ -139,10 +145,94 @@ describe("informers of a server that fails", () => {
     start({ pause: () => new Promise(() => {}) });
     await expect(informers.ready([MAPS])).rejects.toThrow("it is Forbidden");
     informers.stop();
-    fake.next(text("404 page not found", 404));
+    fake.next(NO_ROUTE, resources("pods"));
     const informer = start({ pause: () => new Promise(() => {}) });
     await informers.ready([MAPS]);
     expect([informer.list(), troubles]).toEqual([[], ["it is Forbidden"]]);
+  });
+
+  it("take a resource for missing if discovery lacks its group, or may not be read", async () => {
+    const slices = { group: "resource.k8s.io", version: "v1", resource: "resourceslices" };
+    const groups = json({ kind: "APIGroupList", groups: [{ name: slices.group, versions: [{ version: "v1beta1" }] }] });
+    for (const discovery of [groups, status(403, "Forbidden")]) {
+      fake.next(NO_ROUTE, discovery);
+      informers = createRemoteInformers(server, { pause: forever, report: (error) => troubles.push(error.message) });
+      await informers.ready([slices]);
+      informers.stop();
+    }
+    expect([fake.asked[1].path, troubles]).toEqual(["/apis", []]);
+  });
+
+  it("drop the objects of a resource that the server no longer serves", async () => {
+    fake.next(list(5, [map("a", 2)]), status(404, "NotFound"), resources("pods"));
+    start({ pause: forever });
+    await told("+a2", "-a2");
+    expect(troubles).toEqual([]);
+  });
+
+  it.each<[string, FakeAnswer[]]>([
+    ["a plain 404", [NO_ROUTE, NO_ROUTE, NO_ROUTE, NO_ROUTE]],
+    ["a 404 for one request only", [NO_ROUTE, resources("configmaps")]],
+    ["a 404 in JSON", [json({ message: "no route" }, 404), json({ message: "no route" }, 404)]],
+    ["a Status of its own", [status(404, "NotFound"), status(404, "NotFound")]],
+    ["a 502", [text("<html>Bad Gateway</html>", 502), text("<html>Bad Gateway</html>", 502)]],
+    ["a page", [text("<html>\n</html>"), text("<html>\n</html>")]],
+    ["other JSON", [text('{"status":"ok"}\n'), json({ status: "ok" }), json({ status: "ok" })]],
+    ["a body that is cut off", [text('{"type":"DELETED"\n'), text('{"kind":"ConfigMapList","items":[')]],
+  ])("keep their objects while a gateway answers with %s", async (_, answers) => {
+    const watch = new FakeWatch();
+    fake.next(list(5, [map("a", 2)]), ...answers, list(5, [map("a", 2)]), watch.answer);
+    watch.send(["ADDED", map("b", 6)]);
+    start();
+    await told("+a2", "+b6");
+    expect(troubles).not.toEqual([]);
+  });
+
+  it("are not ready, and not empty, while a gateway answers the first list", async () => {
+    fake.next(NO_ROUTE, NO_ROUTE, text("Bad Gateway", 502), list(5, [map("a", 2)]));
+    const informer = start();
+    await informers.ready([MAPS]);
+    expect(informer.list().map(nameOf)).toEqual(["a"]);
+  });
+
+  it("reconnect on request: from a silent watch, from an unanswered request and from a backoff", async () => {
+    const [silent, last] = [new FakeWatch(), new FakeWatch()];
+    fake.next(list(5, [map("a", 2)]), silent.answer);
+    start({ pause: forever });
+    silent.send(["ADDED", map("b", 6)]);
+    await told("+a2", "+b6");
+    fake.next(() => {}, text("Bad Gateway", 502), list(7, []), last.answer);
+    informers.reconnect();
+    await asked("list", "watch 5", "look");
+    informers.reconnect();
+    await eventually(() => expect(troubles).toHaveLength(1));
+    informers.reconnect();
+    last.send(["ADDED", map("c", 7)]);
+    await told("+c7");
+    await asked("list", "watch 5", "look", "look", "look", "watch 6");
+  });
+
+  it("let the pods of many namespaces go at once without a MaxListenersExceededWarning", async () => {
+    const pods = Array.from({ length: 12 }, (_, i) => ({ metadata: { name: "p", namespace: `n${i}`, resourceVersion: "2" } }));
+    const watch = new FakeWatch();
+    const answer: FakeAnswer = (request, response) => {
+      const isPods = request.path.endsWith("/pods");
+      if (!request.query.get("watch")) list(5, isPods ? pods : [])(request, response);
+      else if (isPods) watch.answer(request, response);
+    };
+    fake.next(...Array.from({ length: 26 }, () => answer));
+    const listeners: number[] = [];
+    start({
+      selections: [{ ref: MAPS, beside: { ref: PODS } }],
+      pause(ms, signal) {
+        const paused = forever(ms, signal);
+        listeners.push(getEventListeners(signal as AbortSignal, "abort").length);
+        return paused;
+      },
+    });
+    watch.send(...pods.map((pod) => ["DELETED", pod] as const));
+    await eventually(() => expect(listeners).toHaveLength(12));
+    expect(Math.max(...listeners)).toBe(1);
   });
 
   it("show a write before the watch tells of it, and never turn back", async () => {
@@ -192,22 +282,22 @@ describe("informers of a server that fails", () => {
     const shown: string[] = [];
     informers.informer(PODS).handle({ add: (o) => shown.push(`${nameOf(o)} ${maps.list(o.metadata.namespace).map(nameOf)}`) });
     fake.next(json({ kind: "PodList", metadata: { resourceVersion: "5" }, items: [pod("p", "default", 2), pod("r", "real", 3, "metal")] }));
-    await vi.waitFor(() => expect(fake.asked).toHaveLength(2));
+    await eventually(() => expect(fake.asked).toHaveLength(2));
     expect(shown).toEqual([]);
     fake.next(list(5, [map("a", 4)]), one.answer, pods.answer);
     await informers.ready([PODS, MAPS]);
     expect([shown, fake.asked.map(({ path }) => path)]).toEqual([["p a", "r "], expect.not.arrayContaining(["/api/v1/namespaces/real/configmaps"])]);
     expect(informers.informer(PODS).get("default", "p")?.metadata.managedFields).toEqual([{ manager: "m", time: "t" }]);
-    await vi.waitFor(() => expect(fake.asked).toHaveLength(4));
+    await eventually(() => expect(fake.asked).toHaveLength(4));
     expect(String(fake.asked.find(({ path, query }) => path === "/api/v1/pods" && query.get("watch"))?.query)).toContain("fieldSelector=spec.nodeName%21%3D");
     pods.send(["DELETED", pod("p", "default", 6)]);
-    await vi.waitFor(() => expect(informers.informer(PODS).list()).toHaveLength(1));
+    await eventually(() => expect(informers.informer(PODS).list()).toHaveLength(1));
     expect(maps.list()).toHaveLength(1);
     later();
-    await vi.waitFor(() => expect(maps.list()).toEqual([]));
+    await eventually(() => expect(maps.list()).toEqual([]));
     // needed again
     pods.send(["ADDED", pod("q", "default", 7)]);
     fake.next(list(7, [map("a", 4)]), two.answer);
-    await vi.waitFor(() => expect(shown.at(-1)).toBe("q a"));
+    await eventually(() => expect(shown.at(-1)).toBe("q a"));
   });
 });

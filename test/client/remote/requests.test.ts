@@ -31,7 +31,7 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
   const asked = (): string[] => fake.asked.map(({ method, path }) => `${method} ${path}`);
 
   it("say who asks, about what, and what is sent", async () => {
-    fake.next(json(map("a", 2)), json({}));
+    fake.next(json(map("a", 2)), json({ kind: "Status", metadata: {}, status: "Success" }));
     await maps.create("default", { metadata: { name: "a" } });
     await createRemoteClient(server).resource(ROLES).delete("", "system:a b", { dryRun: true, gracePeriodSeconds: 0 });
     const [created, deleted] = fake.asked;
@@ -79,17 +79,47 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
     const unknown = await refusal(maps.get("default", "a"));
     expect(unknown).toMatchObject({
       message: "the server could not find the requested resource (get configmaps a)",
-      reason: "NotFound",
+      code: 404,
       details: { name: "a", kind: "configmaps", causes: [{ reason: "UnexpectedServerResponse", message: "404 page not found" }] },
     });
     expect(await refusal(maps.list("default"))).toMatchObject({
       message: 'an error on the server ("oh") has prevented the request from succeeding (get configmaps)',
-      reason: "InternalError",
       code: 500,
     });
-    await expect(maps.create("default", { metadata: { name: "a" } })).rejects.toSatisfy(isAlreadyExists);
+    await expect(maps.create("default", { metadata: { name: "a" } })).rejects.toThrow("the server reported a conflict");
     await expect(maps.get("default", "a")).rejects.toThrow("the server responded with the status code 200 but did not return more information");
-    await expect(maps.get("default", "a")).rejects.toMatchObject({ code: 502, reason: "InternalError" });
+    await expect(maps.get("default", "a")).rejects.toMatchObject({ code: 502 });
+  });
+
+  it("do not take a gateway's response for a deleted object, a conflict or a success", async () => {
+    fake.next(text("404 page not found", 404), json({ message: "no route" }, 404), text("locked", 409), text("locked", 409));
+    await expect(maps.get("default", "a")).rejects.not.toSatisfy(isNotFound);
+    await expect(maps.delete("default", "a")).rejects.not.toSatisfy(isNotFound);
+    await expect(maps.update("default", map("a", 2))).rejects.not.toSatisfy(isConflict);
+    await expect(maps.create("default", map("a", 2))).rejects.not.toSatisfy(isAlreadyExists);
+    fake.next(json({ status: "ok" }), json({ status: "ok" }));
+    await expect(maps.update("default", map("a", 2))).rejects.toMatchObject({ code: 200 });
+    await expect(maps.list("default")).rejects.toMatchObject({ code: 200 });
+  });
+
+  it("time out after ten seconds if they are heartbeats", async () => {
+    const timeouts: unknown[] = [];
+    const client = createRemoteClient({
+      ask(method, path, options) {
+        timeouts.push(options?.patience);
+        return server.ask(method, path, options);
+      },
+    });
+    const [leases, nodes] = [
+      { ...MAPS, group: "coordination.k8s.io", resource: "leases" },
+      { ...MAPS, resource: "nodes" },
+    ].map((ref) => client.resource(ref));
+    fake.next(json(map("a", 3)), json(map("a", 3)), json(map("a", 3)), list(3, []));
+    await leases.update("default", map("a", 2));
+    await nodes.updateStatus("", map("a", 2));
+    await nodes.create("", map("a", 2));
+    await leases.list("default");
+    expect(timeouts).toEqual([10_000, 10_000, 70_000, 70_000]);
   });
 
   it("change the latest state after a conflict, and give up after five", async () => {
