@@ -1,29 +1,48 @@
 import type { NodeLease } from "../node/lease.js";
 
+/** A process renews its own Lease every ten seconds. If its watch shows no renewal for this long, it is missing those of the others too. */
+const STALE_MS = 25_000;
+
 /**
- * When Leases expire: their duration after this process has seen the last renewal, so that the clocks of the machines may differ. Source: client-go
- * leaderelection.go, observedTime.
+ * When Leases expire: their duration after this process first observed the latest renewal. Their timestamps do not count, because the clocks of the machines may
+ * differ. Source: client-go leaderelection.go, observedTime.
+ *
+ * Nothing expires while this process is cut off from the API server, and afterwards every Lease has its full duration again. Otherwise the first process to
+ * come back from an outage would take the nodes of all others.
  */
 export class Expiry {
   private readonly seen = new Map<string, { readonly renewTime: string | undefined; readonly at: number }>();
+  private ownSeenAt: number;
+  private reconnectedAt = 0;
 
-  constructor(private readonly now: () => number) {}
+  /** `own`: the name of this process's own Lease. */
+  constructor(
+    private readonly now: () => number,
+    private readonly own: string,
+  ) {
+    this.ownSeenAt = now();
+  }
+
+  private get isStale(): boolean {
+    return this.now() - this.ownSeenAt >= STALE_MS;
+  }
 
   see({ metadata: { name = "" }, spec }: NodeLease): void {
     const known = this.seen.get(name);
     if (known && known.renewTime === spec?.renewTime) return;
-    const now = this.now();
-    // of a Lease that was there before this process, only its own time is known
-    const at = known ? now : Math.min(now, Date.parse(spec?.renewTime ?? "") || 0);
+    const at = this.now();
     this.seen.set(name, { renewTime: spec?.renewTime, at });
+    if (name !== this.own) return;
+    if (this.isStale) this.reconnectedAt = at;
+    this.ownSeenAt = at;
   }
 
   forget({ metadata }: NodeLease): void {
     this.seen.delete(metadata.name ?? "");
   }
 
-  /** `ms`: a duration in place of the Lease's own. */
-  isOver({ metadata, spec }: NodeLease, ms = (spec?.leaseDurationSeconds ?? 0) * 1000): boolean {
-    return this.now() - (this.seen.get(metadata.name ?? "")?.at ?? 0) >= ms;
+  isOver({ metadata, spec }: NodeLease): boolean {
+    const since = Math.max(this.seen.get(metadata.name ?? "")?.at ?? 0, this.reconnectedAt);
+    return !this.isStale && this.now() - since >= (spec?.leaseDurationSeconds ?? 0) * 1000;
   }
 }

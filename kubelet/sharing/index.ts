@@ -3,9 +3,10 @@
  * which the others count it. A node whose Lease has expired is taken over.
  */
 import type { Informers, ResourceClient } from "../../client/client.js";
+import { createTurns } from "../../client/turns.js";
 import { NODES, type Node } from "../../controllers/runtime/api.js";
 import { forAll } from "../../controllers/runtime/atonce.js";
-import { isNotFound, messageOf, unless } from "../../controllers/runtime/errors.js";
+import { isConflict, isNotFound, messageOf, unless } from "../../controllers/runtime/errors.js";
 import type { Clock, Log } from "../../controllers/runtime/types.js";
 import { LEASE_NAMESPACE, LEASES, type NodeLease } from "../node/lease.js";
 import { isStopped } from "../node/status.js";
@@ -43,8 +44,9 @@ const SPREAD_MS = 10_000;
 /** The label of the Leases of processes. */
 const MEMBER = "mockube.dev/nodes";
 const BY_KIND = "sharing/member";
-/** The Lease of a process that was killed is deleted after this time. */
-const FORGOTTEN_MS = 600_000;
+/** A failed renewal is retried at a random moment within this time. */
+const RETRY_MS = 5000;
+const RENEWALS_AT_ONCE = 50;
 
 export function shareByLeases({ informers, leases: client, random, identity, own, isShared, ...around }: SharingOptions): Sharing {
   const { clock, log } = around;
@@ -52,10 +54,10 @@ export function shareByLeases({ informers, leases: client, random, identity, own
   const nodes = informers.informer<Node>(NODES);
   const leases = informers.informer<NodeLease>(LEASES);
   leases.addIndex(BY_KIND, ({ metadata }) => (metadata.labels?.[MEMBER] === undefined ? [] : [MEMBER]));
-  const expiry = new Expiry(now);
   const held = new HeldLeases({ client, shown: leases, identity, now });
   const member = new HeldLeases({ client, shown: leases, identity, now });
   const memberName = `mockube-process-${identity}`;
+  const expiry = new Expiry(now, memberName);
   let isStopping = false;
 
   const lose = (name: string): void => {
@@ -65,19 +67,33 @@ export function shareByLeases({ informers, leases: client, random, identity, own
   const renew = async (name: string): Promise<void> => {
     const node = nodes.get("", name);
     // the Lease of a stopped node is not renewed, and the node stays where it is
-    if (node && isStopped(node)) return;
+    if (isStopping || (node && isStopped(node))) return;
     try {
       if (!node || !(await held.renew(name, ownedBy(node)))) lose(name);
     } catch (error) {
-      log.warn({ node: name, error: messageOf(error) }, "the Lease of a node is not renewed");
+      held.postpone(name, random() * RETRY_MS);
+      log.warn({ node: name, error: messageOf(error) }, "cannot renew the Lease of a node");
+    }
+  };
+  const renewals = new Map<string, Promise<unknown>>();
+  const inTurn = createTurns(RENEWALS_AT_ONCE);
+  /** Does not wait for the renewals, so that a request without a response delays no other node. */
+  const startRenewals = async (): Promise<void> => {
+    for (const name of held.due()) {
+      if (renewals.has(name)) continue;
+      const renewal = inTurn(() => renew(name)).finally(() => renewals.delete(name));
+      renewals.set(name, renewal);
     }
   };
   const renewMember = async (): Promise<void> => {
     const metadata = { labels: { [MEMBER]: "member" } };
     if (!member.has(memberName)) await member.take(memberName, metadata);
     else if (member.due().length > 0) await member.renew(memberName, metadata);
-    const left = leases.byIndex(BY_KIND, MEMBER).filter((lease) => expiry.isOver(lease, FORGOTTEN_MS));
-    await forAll(left, ({ metadata: { name = "" } }) => client.delete(LEASE_NAMESPACE, name).catch(unless(isNotFound)));
+    // a process that starts later would count a killed one as alive, until it has observed the expiry itself
+    const expired = leases.byIndex(BY_KIND, MEMBER).filter((lease) => expiry.isOver(lease));
+    await forAll(expired, ({ metadata: { name = "", resourceVersion } }) =>
+      client.delete(LEASE_NAMESPACE, name, { preconditions: { resourceVersion } }).catch(unless(isNotFound, isConflict)),
+    );
   };
 
   const holderOf = (node: Node): string | undefined => {
@@ -117,20 +133,24 @@ export function shareByLeases({ informers, leases: client, random, identity, own
     },
     delete: (lease) => expiry.forget(lease),
   });
-  const renewing = repeat(() => renewMember().then(() => forAll(held.due(), renew)), RENEWING_MS, "the Leases of nodes are not renewed", around);
-  const sharing = renewing.begun.then(() => repeat(share, SHARING_MS, "the nodes are not shared", around));
+  const membership = repeat(renewMember, RENEWING_MS, "cannot renew the Lease of this process", around);
+  const renewing = repeat(startRenewals, RENEWING_MS, "cannot renew the Leases of nodes", around);
+  const sharing = membership.begun.then(() => repeat(share, SHARING_MS, "cannot share the nodes with other processes", around));
   return {
     begun: sharing.then(({ begun }) => begun),
     async stop() {
       isStopping = true;
-      await (await sharing).stop();
-      await renewing.stop();
+      await Promise.all([sharing.then(({ stop }) => stop()), membership.stop(), renewing.stop(), ...renewals.values()]);
       unfollow();
-      await client.delete(LEASE_NAMESPACE, memberName).catch(unless(isNotFound));
-      await forAll(held.names(), async (name) => {
-        own.delete(name);
-        await held.pass(name, undefined);
-      });
+      const names = held.names();
+      for (const name of names) own.delete(name);
+      try {
+        await client.delete(LEASE_NAMESPACE, memberName).catch(unless(isNotFound));
+        await forAll(names, (name) => held.pass(name, undefined));
+      } catch (error) {
+        // not in an `error` field, which would keep the line out of the log during an outage
+        log.warn({ reason: messageOf(error) }, "cannot release the Leases: other processes take the nodes when they expire");
+      }
     },
   };
 }

@@ -50,6 +50,11 @@ export class HeldLeases {
   keep(name: string, lease: NodeLease, inMs = RENEW_MS): void {
     this.held.set(name, { lease, due: this.options.now() + inMs });
   }
+  /** Sets the time of the next renewal. */
+  postpone(name: string, inMs: number): void {
+    const known = this.held.get(name);
+    if (known) this.keep(name, known.lease, inMs);
+  }
   forget(name: string): void {
     this.held.delete(name);
   }
@@ -74,15 +79,19 @@ export class HeldLeases {
     const { client, identity } = this.options;
     const known = this.held.get(name);
     if (!known) return false;
+    const keep = (lease: NodeLease, inMs?: number): void => {
+      // the Lease may have been passed on or lost while the request was under way
+      if (this.held.has(name)) this.keep(name, lease, inMs);
+    };
     try {
-      this.keep(name, await this.write(known.lease, identity));
+      keep(await this.write(known.lease, identity));
     } catch (error) {
-      if (isNotFound(error)) this.keep(name, await this.create(name, metadata));
+      if (isNotFound(error)) keep(await this.create(name, metadata));
       else if (!isConflict(error)) throw error;
       else {
         const now = await client.get(LEASE_NAMESPACE, name);
         if (now.spec?.holderIdentity !== identity) return false;
-        this.keep(name, now, 0);
+        keep(now, 0);
       }
     }
     return true;

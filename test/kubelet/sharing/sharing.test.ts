@@ -30,16 +30,27 @@ async function clusterWith(count: number): Promise<void> {
   for (let i = 0; i < count; i++) await made.create(`nodes/n${i}`, { metadata: { name: `n${i}` } });
 }
 
-function join(identity: string): Member {
+interface Conditions {
+  /** Runs before each update of a Lease, and can delay it or fail it. */
+  network?(lease: string): Promise<void> | void;
+  /** How far the clock of this process is ahead. */
+  readonly skewMs?: number;
+}
+
+function join(identity: string, { network, skewMs = 0 }: Conditions = {}): Member {
   const runs = new Set<string>();
   let isAlive = true;
   const { clock } = made;
   const leases = createClient(made.services).resource<NodeLease>(LEASES);
+  const update: typeof leases.update = async (namespace, lease) => {
+    await network?.(lease.metadata.name ?? "");
+    return leases.update(namespace, lease);
+  };
   const sharing = shareByLeases({
     informers,
-    leases,
+    leases: Object.assign(Object.create(leases), { update }),
     clock: {
-      now: () => clock.now(),
+      now: () => clock.now() + skewMs,
       clearTimeout: (timer) => clock.clearTimeout(timer),
       setTimeout: (run, ms) => clock.setTimeout(() => isAlive && run(), ms),
     },
@@ -139,4 +150,70 @@ it("a node that is deleted ends, and a new one of its name begins anew", async (
   await made.create("nodes/n0", { metadata: { name: "n0" } });
   await pass(3);
   expect([...x.runs]).toEqual(["n0"]);
+});
+
+const age = (node: string): number => made.clock.now() - Date.parse(renewed(node) ?? "");
+
+it.each(["n0", "mockube-process-x"])("an unanswered renewal of %s delays no other Lease, and is retried after its timeout", async (lease) => {
+  await clusterWith(3);
+  let timeOut: ((error: Error) => void) | undefined;
+  const lost = (): Promise<void> =>
+    new Promise((_, reject) => {
+      timeOut = reject;
+    });
+  const x = join("x", { network: (name) => (name === lease && !timeOut ? lost() : undefined) });
+  await pass(35);
+  expect(["n1", "n2", lease].map((name) => age(name) <= 11_000)).toEqual([true, true, false]);
+  timeOut?.(new Error("timeout"));
+  await pass(5);
+  expect([age(lease) <= 5000, x.runs.size]).toEqual([true, 3]);
+});
+
+it("a process does not take the nodes of one whose clock is behind", async () => {
+  await clusterWith(4);
+  await join("x", { skewMs: -3600_000 }).sharing.begun;
+  const y = join("y");
+  await y.sharing.begun;
+  expect(y.runs.size).toBe(0);
+  await pass(5);
+  expect(y.runs.size).toBe(2);
+});
+
+it("a process that starts long after another was killed and replaced gives it no nodes", async () => {
+  await clusterWith(6);
+  const [x, y] = [join("x"), join("y")];
+  await pass(5);
+  x.kill();
+  await pass(45);
+  const z = join("z");
+  await pass(5);
+  expect([y.runs.size, z.runs.size]).toEqual([3, 3]);
+});
+
+it("nodes stay with their processes after an outage, whichever process is back first", async () => {
+  await clusterWith(4);
+  const cutOff = new Set<string>();
+  const [x, y] = ["x", "y"].map((identity) =>
+    join(identity, { network: () => (cutOff.has(identity) ? Promise.reject(new Error("connection refused")) : undefined) }),
+  );
+  await pass(5);
+  const before = [[...x.runs], [...y.runs]];
+  cutOff.add("x").add("y");
+  await pass(60);
+  cutOff.delete("x");
+  await pass(15);
+  expect([[...x.runs], [...y.runs]]).toEqual(before);
+  // if the other one stays away, its Leases expire after all
+  await pass(30);
+  expect(x.runs.size).toBe(4);
+});
+
+it("a process stops its nodes also if it cannot release their Leases", async () => {
+  await clusterWith(60);
+  let isDown = false;
+  const x = join("x", { network: () => (isDown ? Promise.reject(new Error("connection refused")) : undefined) });
+  await x.sharing.begun;
+  isDown = true;
+  await x.sharing.stop();
+  expect(x.runs.size).toBe(0);
 });
