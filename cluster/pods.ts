@@ -158,7 +158,14 @@ export function createPods({
   // most programs wait for a client, and get their tokens with it
   const begins = ({ image = "", command, args }: Container): boolean => containers.natureOf(heldImage(image).full, command, args) === "acts";
   const isPrepared = hasTokens && ((pod: Pod, wake: () => void): boolean => !pod.spec.containers.some(begins) || hasTokens(pod, wake));
-  const place = { isPrepared, folders: keptFolders(createFolders(folder), isElsewhere), dns: { address: nameServer, domain: DEFAULT_COREFILE.domain }, token };
+  const renewsTokens = hasTokens !== undefined;
+  const place = {
+    isPrepared,
+    renewsTokens,
+    folders: keptFolders(createFolders(folder), isElsewhere),
+    dns: { address: nameServer, domain: DEFAULT_COREFILE.domain },
+    token,
+  };
   const terminations = new TerminationCounts();
   const standIns = new Set<FindStandIn>();
   const standInFor: FindStandIn = (pod, container) => [...standIns].map((find) => find(pod, container)).find(Boolean);

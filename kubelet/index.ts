@@ -80,6 +80,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
         pace: options.pace ?? "brisk",
         behaviourOn: behaviour ? () => behaviour : behaviours(options.images ?? "known"),
         shortestStopMs: options.shortestStopMs ?? 0,
+        isRemote: reach !== undefined,
         terminations: options.terminations,
         ...(options.inside ? { inside: options.inside } : {}),
       });

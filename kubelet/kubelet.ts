@@ -21,7 +21,7 @@ import { isBack, isStopped } from "./node/status.js";
 import { createNodeClients } from "./nodeclients.js";
 import type { Pace } from "./pace.js";
 import { createPodWorkers } from "./podworkers/index.js";
-import { gatesMoved, isNews } from "./podworkers/news.js";
+import { gatesMoved, isMarkedUnready, isNews } from "./podworkers/news.js";
 import { whyNode, whyPod } from "./podworkers/why.js";
 import { createRuntimeManager, type RuntimeManagerOptions } from "./runtimemanager/index.js";
 import { allOf } from "./runtimemanager/runtime.js";
@@ -36,6 +36,8 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "inside"> {
   readonly shortestStopMs: number;
   /** A node evicts a pod for lack of memory. */
   evicts(node: string): void;
+  /** The API server is in another process, so the informer of pods can lag behind that of nodes. */
+  readonly isRemote?: boolean;
   readonly terminations?: TerminationCounts | undefined;
 }
 
@@ -146,7 +148,11 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
 }
 type KubeletParts = ReturnType<typeof createParts>;
 
-function followPods({ pods }: KubeletCaches, { runtimes, volumes, allocations, resizing, workers }: KubeletParts, network: AddressAllocator): () => void {
+function followPods(
+  { pods }: KubeletCaches,
+  { runtimes, volumes, allocations, resizing, workers }: KubeletParts,
+  { network, isRemote }: NodePodsOptions,
+): () => void {
   const forget = (pod: Pod): void => {
     workers.forget(pod);
     runtimes.forget(pod);
@@ -170,7 +176,8 @@ function followPods({ pods }: KubeletCaches, { runtimes, volumes, allocations, r
       if (pod.metadata.uid !== old.metadata.uid) forget(old);
       if (isPodTerminal(pod) && !isPodTerminal(old)) allocations.release(pod);
       if (isNews(pod, old)) workers.update(keyOf(pod));
-      else if (gatesMoved(pod, old)) {
+      // after an outage, the mark can arrive when the node is already back
+      if (gatesMoved(pod, old) || (isRemote && isMarkedUnready(pod, old))) {
         const runtime = runtimes.find(pod.metadata.uid ?? "");
         if (runtime) runtime.dirty = true;
         workers.update(keyOf(pod));
@@ -233,7 +240,7 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
       const [node, runtime] = [caches.nodes.get("", pod.spec.nodeName), runtimes.find(pod.metadata.uid ?? "")];
       return whyPod({ pod, runtime, node, ...volumes.lackOf(pod), pullSecrets: images.missingSecrets(pod), due: workers.due(pod) });
     }),
-    followPods(caches, parts, options.network),
+    followPods(caches, parts, options),
     followNodes(caches, parts),
     caches.claims.handle({ canWait: true, add: wakeBound, update: wakeBound }),
     ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS).handle({ update: wakeReserved }),

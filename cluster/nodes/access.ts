@@ -3,6 +3,7 @@
  * Sources: cmd/kubelet/app/auth.go BuildAuth, pkg/controlplane/controller/clusterauthenticationtrust.
  */
 import type { Client } from "../../client/client.js";
+import { hasServerStatus } from "../../client/remote/index.js";
 import { messageOf } from "../../controllers/runtime/errors.js";
 import type { Clock, Log, Timer } from "../../controllers/runtime/types.js";
 import type { KubeObject } from "../../kinds/object.js";
@@ -74,13 +75,16 @@ export async function kubeletAccess(client: Client, clock: Clock, log: Log): Pro
   let text = "";
   let clients = NOBODY;
   const read = async (): Promise<void> => {
+    let found: string | undefined;
     try {
-      const found = await publishedAuthorities(client);
+      found = await publishedAuthorities(client);
       if (found === text) return;
       clients = found === "" ? NOBODY : readAuthorities(found);
       text = found;
     } catch (error) {
-      log.warn({ error: messageOf(error) }, "the authorities of client certificates stay as they were");
+      // network errors are reported once for all requests, as an outage
+      const level = found === undefined && !hasServerStatus(error) ? "debug" : "warn";
+      log[level]({ error: messageOf(error) }, "cannot update the authorities of client certificates");
     }
   };
   await read();

@@ -9,7 +9,8 @@ import { createActivity } from "../../controllers/runtime/activity.js";
 import { steadyClock } from "../../controllers/runtime/steady-clock.js";
 import { createContext, silentLog } from "../../controllers/runtime/context.js";
 import { createJournal } from "../../controllers/runtime/journal.js";
-import type { Log } from "../../controllers/runtime/types.js";
+import { isPodTerminal } from "../../controllers/runtime/podutil.js";
+import type { Clock, Log } from "../../controllers/runtime/types.js";
 import { createNodeProvisioner } from "../../controllers/volume/provisioner/index.js";
 import { driversOf } from "../../controllers/volume/index.js";
 import { startDns } from "../../dns/index.js";
@@ -28,6 +29,7 @@ import { kubeletAccess } from "./access.js";
 import { reachableAddress } from "./address.js";
 import { apiDoor, apiEndpoints } from "./apidoor.js";
 import { FOLLOWED, selections } from "./follow.js";
+import { monitorOutages } from "./outage.js";
 import { kubeletPorts } from "./ports.js";
 import { registerNodes } from "./register.js";
 import { isSimulated, simulatedNodes } from "./simulated.js";
@@ -48,6 +50,8 @@ export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "s
   readonly storageClass: string;
   readonly programs?: Programs;
   readonly log?: Log | undefined;
+  /** By default the time of the machine. */
+  readonly clock?: Clock;
   onProgress?(step: string): void;
 }
 
@@ -74,10 +78,13 @@ const newIdentity = (): string =>
   }-${Math.random().toString(36).slice(2, 8)}`;
 
 export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
-  const { access, folder, log = silentLog, storageClass, onProgress: progress = () => {}, pace = "brisk", images = "known" } = options;
+  const { access, folder, storageClass, onProgress: progress = () => {}, pace = "brisk", images = "known" } = options;
   const undo = createUndo();
   try {
-    const clock = steadyClock();
+    const clock = options.clock ?? steadyClock();
+    const outages = monitorOutages(options.log ?? silentLog, clock, () => all.reconnect());
+    undo.add(outages.stop);
+    const { log } = outages;
     const server = remoteServer(access);
     undo.add(() => server.close());
     const isOnSimulated = ({ spec }: Pod): boolean => {
@@ -86,7 +93,10 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     };
     const all = createRemoteInformers(server, {
       selections: selections(isOnSimulated),
-      report: (error, { resource }) => log.warn({ resource, error: error.message }, "what the API server tells is interrupted"),
+      report(error, { resource }) {
+        outages.observe(error);
+        log.warn({ resource, error: error.message }, "cannot list or watch a resource");
+      },
     });
     undo.add(() => all.stop());
     const client = createRemoteClient(server, { informers: all });
@@ -112,11 +122,15 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     const kubelets = await kubeletAccess(client, clock, log);
     undo.add(() => kubelets.stop());
     const ports = kubeletPorts(address, kubelets.clients, (node) => pods.server(node));
-    const tokens = remoteTokens(client, clock.now, log);
     const everyPod = all.informer<Pod>(PODS);
     everyPod.addIndex(BY_UID, ({ metadata }) => [metadata.uid ?? ""]);
     const podWith = (uid: string): Pod | undefined => everyPod.byIndex(BY_UID, uid)[0];
-    undo.add(everyPod.handle({ delete: tokens.forget }));
+    const isRunning = ({ metadata }: Pod): boolean => {
+      const pod = podWith(metadata.uid ?? "");
+      return pod !== undefined && !isPodTerminal(pod) && own.has(pod.spec.nodeName ?? "");
+    };
+    const tokens = remoteTokens({ client, clock, log, isRunning });
+    undo.add(tokens.stop);
     const [activity, journal] = [createActivity(), createJournal(clock)];
     const usage = createUsage(pace, () => informers);
     await mkdir(folder, { recursive: true });
@@ -143,7 +157,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       isElsewhere: (of, name) => (of === "pod" ? podWith(name) : all.informer<Node>(NODES).get("", name)) !== undefined,
     });
     undo.add(() => pods.stop());
-    const context = createContext({ client, informers, clock, log, random: Math.random, activity, journal });
+    const context = createContext({ client, informers, clock, log, random: Math.random, activity, journal, longestRetryMs: LONGEST_RETRY_MS });
     const drivers = driversOf({ volumesDir: path.join(folder, "volumes") });
     const running = [pods.kubelet, createNodeProvisioner(drivers)].map((controller) => controller.start(context));
 
@@ -152,7 +166,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     const sharing = shareByLeases({
       informers: all,
       // connections of its own: other writes can be many
-      leases: createRemoteClient(server).resource<NodeLease>(LEASES),
+      leases: createRemoteClient(server, { onResult: outages.observe }).resource<NodeLease>(LEASES),
       ...{ clock, log, random: Math.random, identity: newIdentity(), isShared: isSimulated },
       own: {
         async add(node) {
@@ -187,6 +201,8 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
 }
 
 const BY_UID = "nodes/uid";
+/** A status that could not be written in a long outage follows soon after it. Source: pkg/kubelet/status/status_manager.go syncPeriod. */
+const LONGEST_RETRY_MS = 10_000;
 
 /** The addresses of Services. The API server has the first one; how many follow is not published everywhere. */
 const serviceNetwork = (service: As<core.Service> | undefined): string => `${(service?.spec?.clusterIP ?? "10.96.0.1").replace(/\.\d+\.\d+$/, ".0.0")}/16`;

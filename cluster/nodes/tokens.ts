@@ -1,37 +1,60 @@
-/** Tokens for pods from an API server elsewhere. Source: pkg/kubelet/token/token_manager.go. */
+/** Requests the service account tokens of pods from a remote API server, and renews them before they expire. Source: pkg/kubelet/token/token_manager.go. */
 import type { Client } from "../../client/client.js";
-import { messageOf } from "../../controllers/runtime/errors.js";
+import { hasServerStatus, isRefusal } from "../../client/remote/index.js";
 import type { Pod } from "../../controllers/runtime/api.js";
-import type { Log } from "../../controllers/runtime/types.js";
+import { messageOf } from "../../controllers/runtime/errors.js";
+import type { Clock, Log, Timer } from "../../controllers/runtime/types.js";
 import type { IssueToken } from "../../kubelet/inside/tokens.js";
 
+interface RemoteTokensOptions {
+  readonly client: Client;
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Whether the pod still runs in this process. The tokens of other pods are dropped instead of renewed. */
+  isRunning(pod: Pod): boolean;
+}
+
 interface RemoteTokens {
-  /** The token, if it is there already. If not, it is asked for, and a later call returns it. */
+  /** The latest token. If there is none yet, it is requested, and a later call returns it. */
   readonly issue: IssueToken;
-  /** Resolves when the pod's volumes can show their tokens, or the API server has refused them. */
+  /** Resolves when the requests for the pod's missing or overdue tokens have ended, whatever the result. */
   prepare(pod: Pod): Promise<void>;
-  /** Whether this has happened. If not, `wake` is called then. */
+  /** Whether the API server has issued or refused all of the pod's tokens. If not, `wake` is called later. */
   has(pod: Pod, wake: () => void): boolean;
-  forget(pod: Pod): void;
+  stop(): void;
 }
 
 const SERVICE_ACCOUNTS = { group: "", version: "v1", resource: "serviceaccounts" };
 /** The default of expirationSeconds. */
 const SECONDS = 3600;
-/** A token is renewed after this part of its lifetime, or after a day: a little sooner than the kubelet asks for it again (kubelet/inside/tokens.ts). */
-const USED = 0.79;
-const LONGEST_MS = 23.9 * 3600_000;
+/** A token is renewed after this part of its lifetime, or after a day. */
+const USED = 0.8;
+const LONGEST_MS = 24 * 3600_000;
+/** The wait after a failure. It is also the shortest wait, because by a clock that runs ahead a new token may have expired already. */
+const RETRY_MS = 10_000;
 
-interface KnownToken {
-  readonly token: string;
-  readonly until: number;
+interface CachedToken {
+  readonly key: string;
+  readonly pod: Pod;
+  readonly audience: string | undefined;
+  readonly seconds: number;
+  token?: string;
+  /** The API server has issued or refused it. */
+  isSettled?: boolean;
+  /** The latest request got an error from the API server. */
+  isFailing?: boolean;
+  /** When the timer renews it; never while a request is under way. */
+  renewAt: number;
+  timer?: Timer;
+  /** The latest request that a reader has caused. */
+  awaited?: Promise<void>;
+  wake?: (() => void) | undefined;
 }
 
-export function remoteTokens(client: Client, now: () => number, log: Log): RemoteTokens {
-  const known = new Map<string, Map<string, KnownToken>>();
-  const asking = new Map<string, Promise<void>>();
+export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOptions): RemoteTokens {
+  const cache = new Map<string, CachedToken>();
 
-  const request = async ({ metadata, spec }: Pod, audience: string | undefined, seconds: number, key: string): Promise<void> => {
+  const request = async ({ pod: { metadata, spec }, audience, seconds }: CachedToken): Promise<{ token: string; lifetimeMs: number }> => {
     const { namespace = "", name = "", uid = "" } = metadata;
     const boundObjectRef = { apiVersion: "v1", kind: "Pod", name, uid };
     const body = {
@@ -40,48 +63,63 @@ export function remoteTokens(client: Client, now: () => number, log: Log): Remot
       metadata: {},
       spec: { audiences: audience ? [audience] : [], expirationSeconds: seconds, boundObjectRef },
     };
-    const { status } = await client.resource(SERVICE_ACCOUNTS).createSubresource(namespace, (spec.serviceAccountName ?? "default") || "default", "token", body);
-    const token = { token: String(status?.token ?? ""), until: now() + Math.min(seconds * 1000 * USED, LONGEST_MS) };
-    known.set(uid, (known.get(uid) ?? new Map<string, KnownToken>()).set(key, token));
-  };
-  const fresh = (pod: Pod, audience: string | undefined, seconds: number): Promise<void> | undefined => {
-    const { uid = "" } = pod.metadata;
-    const key = `${seconds}/${audience ?? ""}`;
-    const token = known.get(uid)?.get(key);
-    if (token && now() < token.until) return undefined;
-    const id = `${uid}/${key}`;
-    const begun =
-      asking.get(id) ??
-      request(pod, audience, seconds, key)
-        .catch((error: unknown) => log.warn({ pod: `${pod.metadata.namespace}/${pod.metadata.name}`, error: messageOf(error) }, "there is no token for a pod"))
-        .finally(() => asking.delete(id));
-    asking.set(id, begun);
-    return begun;
+    const { status } = await client.resource(SERVICE_ACCOUNTS).createSubresource(namespace, spec.serviceAccountName || "default", "token", body);
+    // the server can grant less than was requested (--service-account-max-token-expiration)
+    const grantedMs = Date.parse(status?.expirationTimestamp) - clock.now();
+    return { token: String(status?.token ?? ""), lifetimeMs: grantedMs < seconds * 1000 ? grantedMs : seconds * 1000 };
   };
 
-  const prepared = new Set<string>();
-  const prepare = async (pod: Pod): Promise<void> => {
-    const sources = (pod.spec.volumes ?? []).flatMap(({ projected }) => projected?.sources ?? []);
-    await Promise.all(
-      sources.map(({ serviceAccountToken: wanted }) => wanted && fresh(pod, wanted.audience || undefined, wanted.expirationSeconds ?? SECONDS)),
-    );
-    prepared.add(pod.metadata.uid ?? "");
+  const renew = async (entry: CachedToken): Promise<void> => {
+    const { key, pod } = entry;
+    clock.clearTimeout(entry.timer);
+    entry.renewAt = Number.POSITIVE_INFINITY;
+    let waitMs = RETRY_MS;
+    try {
+      const { token, lifetimeMs } = await request(entry);
+      Object.assign(entry, { token, isSettled: true, isFailing: false });
+      waitMs = Math.max(Math.min(lifetimeMs * USED, LONGEST_MS), RETRY_MS);
+    } catch (error) {
+      // network errors are reported once for all requests, as an outage
+      const level = hasServerStatus(error) && !entry.isFailing ? "warn" : "debug";
+      log[level]({ pod: `${pod.metadata.namespace}/${pod.metadata.name}`, error: messageOf(error) }, "cannot get a token for a pod");
+      entry.isFailing = hasServerStatus(error);
+      entry.isSettled ||= isRefusal(error);
+    }
+    if (!cache.has(key)) return;
+    entry.renewAt = clock.now() + waitMs;
+    entry.timer = clock.setTimeout(() => void (isRunning(pod) ? renew(entry) : cache.delete(key)), waitMs, "periodic");
+    if (!entry.isSettled) return;
+    entry.wake?.();
+    entry.wake = undefined;
   };
+
+  const cached = (pod: Pod, audience: string | undefined, seconds: number): CachedToken => {
+    const key = `${pod.metadata.uid}/${seconds}/${audience ?? ""}`;
+    const entry = cache.get(key) ?? { key, pod, audience, seconds, renewAt: 0 };
+    cache.set(key, entry);
+    // it is new, or its timer is late because the machine was asleep
+    if (clock.now() > entry.renewAt) entry.awaited = renew(entry);
+    return entry;
+  };
+
+  const tokensOf = (pod: Pod): CachedToken[] =>
+    (pod.spec.volumes ?? [])
+      .flatMap(({ projected }) => projected?.sources ?? [])
+      .flatMap(({ serviceAccountToken: wanted }) => (wanted ? cached(pod, wanted.audience || undefined, wanted.expirationSeconds ?? SECONDS) : []));
 
   return {
-    issue(pod, audience, seconds) {
-      void fresh(pod, audience, seconds);
-      return known.get(pod.metadata.uid ?? "")?.get(`${seconds}/${audience ?? ""}`)?.token;
+    issue: (pod, audience, seconds) => cached(pod, audience, seconds).token,
+    async prepare(pod) {
+      await Promise.all(tokensOf(pod).map(({ awaited }) => awaited));
     },
-    prepare,
     has(pod, wake) {
-      if (prepared.has(pod.metadata.uid ?? "")) return true;
-      void prepare(pod).then(wake);
-      return false;
+      const pending = tokensOf(pod).find(({ isSettled }) => !isSettled);
+      if (pending) pending.wake = wake;
+      return !pending;
     },
-    forget({ metadata: { uid = "" } }) {
-      known.delete(uid);
-      prepared.delete(uid);
+    stop() {
+      for (const { timer } of cache.values()) clock.clearTimeout(timer);
+      cache.clear();
     },
   };
 }

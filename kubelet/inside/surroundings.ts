@@ -122,7 +122,7 @@ export function createWorld(
     deviceClaim = (name: string): ResourceClaim | undefined => deviceClaims.get(this.of.namespace, name);
 
     token(audience: string | undefined, seconds: number): string | undefined {
-      return tokens.of(this.pod(), audience, seconds);
+      return (place.renewsTokens ? place.token : tokens.of)?.(this.pod(), audience, seconds);
     }
   }
 

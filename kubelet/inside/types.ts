@@ -39,6 +39,8 @@ export interface KubeletEnvironment extends Pick<PodEnvironment, "dns"> {
   readonly folders: Folders;
   /** Without it pods have no tokens. */
   readonly token?: IssueToken;
+  /** `token` caches and renews the tokens itself, so it is asked at every read. */
+  readonly renewsTokens?: boolean;
   /** Whether the files that the pod's programs need from elsewhere are there; if not, `wake` is called later. Absent: they always are. */
   isPrepared?(pod: Pod, wake: () => void): boolean;
 }

@@ -1,5 +1,5 @@
 import type { Pod } from "../../controllers/runtime/api.js";
-import { podCondition } from "../../controllers/runtime/podutil.js";
+import { isPodReady, podCondition } from "../../controllers/runtime/podutil.js";
 
 /** Whether the kubelet must react to a change of the pod. Most changes are its own status writes. */
 export const isNews = (pod: Pod, old: Pod): boolean =>
@@ -12,3 +12,6 @@ export const isNews = (pod: Pod, old: Pod): boolean =>
 /** Whether a readiness gate of the pod has changed. */
 export const gatesMoved = (pod: Pod, old: Pod): boolean =>
   (pod.spec.readinessGates ?? []).some(({ conditionType: type }) => podCondition(pod, type)?.status !== podCondition(old, type)?.status);
+
+/** Whether the pod has lost its readiness although its containers are ready. The node controller does this to the pods of an unreachable node. */
+export const isMarkedUnready = (pod: Pod, old: Pod): boolean => isPodReady(old) && !isPodReady(pod) && podCondition(pod, "ContainersReady")?.status === "True";

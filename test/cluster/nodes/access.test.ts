@@ -37,6 +37,17 @@ it("a kubelet asks the API server who a client is, and what it may do", async ()
   access.stop();
 });
 
+it("a network error while reading the authorities adds no warning to those of the outage", async () => {
+  const { clock } = await world();
+  const warnings: string[] = [];
+  const log = { ...silentLog, warn: (_: object, message: string) => void warnings.push(message) };
+  const start = async (get: () => Promise<unknown>) => (await kubeletAccess({ resource: () => ({ get }) } as never, clock, log)).stop();
+  await start(() => Promise.reject(new Error("timeout")));
+  expect(warnings).toEqual([]);
+  await start(async () => ({ data: { "client-ca-file": "not a certificate" } }));
+  expect(warnings).toEqual(["cannot update the authorities of client certificates"]);
+});
+
 it("remembers a limited number of answers, and no failures", async () => {
   let asked = 0;
   const known = new Remembered<number>(() => 0);
