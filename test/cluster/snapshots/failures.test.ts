@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -88,6 +88,13 @@ it("a save that fails leaves no snapshot", async () => {
   nestToTheLimit(at("volumes"));
   expect((await post("snapshots?name=b")).code).toBe(500);
   expect(readdirSync(at("snapshots"))).toEqual(["a"]);
+});
+
+it("a restore removes the replaced files, even from a read-only directory", async () => {
+  mkdirSync(at("volumes/locked/inner"), { recursive: true });
+  chmodSync(at("volumes/locked"), 0o555);
+  await post("snapshots/restore?name=a");
+  expect(readdirSync(state).filter((name) => name.startsWith(".") || name === "volumes")).toEqual([]);
 });
 
 it("a restore brings back the owners of files", async () => {
