@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import type { ServerAccess } from "../cluster/access.js";
 import type { Remote } from "../cluster/remote.js";
 import { about, CliError } from "./errors.js";
-import { LinesError } from "../kinds/text.js";
+import { decodeText, LinesError } from "../kinds/text.js";
 import { DEFAULT_STATE } from "./flags.js";
 
 /** Flags that say which running cluster is meant. */
@@ -26,7 +26,7 @@ export const kubeconfigFiles = (variable = ""): string[] => [...new Set(variable
 function ownKubeconfig(): string[] {
   const file = path.join(homedir(), ".kube/config");
   try {
-    return /^current-context: *"?([^\s"]+@)?mockube(-\d+)?"?\s*$/m.test(readFileSync(file, "utf8")) ? [file] : [];
+    return /^current-context: *"?([^\s"]+@)?mockube(-\d+)?"?\s*$/m.test(decodeText(readFileSync(file))) ? [file] : [];
   } catch {
     return [];
   }

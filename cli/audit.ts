@@ -1,7 +1,5 @@
-import { readFile } from "node:fs/promises";
 import { type Command, Option } from "commander";
 import type { AuditPolicy, AuditSettings } from "../cluster/index.js";
-import { textOfFile } from "../kinds/text.js";
 import { CliError } from "./errors.js";
 import { number } from "./flags.js";
 import { openLogFile } from "./logfile.js";
@@ -59,7 +57,8 @@ export async function auditLog(flags: AuditFlags, warn: (line: string) => void):
 }
 
 async function policyIn(file: string, warn: (line: string) => void): Promise<AuditPolicy> {
-  const text = textOfFile(await readFile(file), file);
+  const { readYamlText } = await import("../cluster/data/documents.js");
+  const text = await readYamlText(file);
   const { readPolicy } = await import("../server/audit/index.js");
   return readPolicy(text, warn).catch((error: Error) => {
     throw new CliError(`loading audit policy file: ${error.message}: from file ${file}`);

@@ -1,8 +1,8 @@
-import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { Command, Option } from "commander";
 import type { Cluster, ClusterOptions } from "../cluster/index.js";
 import type { ServiceAccountOptions } from "../cluster/serviceaccounts.js";
+import { readTextFile } from "../cluster/text-file.js";
 import { parseAllFacts } from "../kinds/schema/index.js";
 import { readTokenFile } from "../server/auth/tokenfile.js";
 import { StorageError, sqliteName } from "../storage/index.js";
@@ -169,7 +169,7 @@ async function up(given: UpFlags, command: Command): Promise<void> {
       from: flags.from,
       kubeconfig: flags.kubeconfig,
       clientCaFile: flags.clientCaFile,
-      tokens: flags.tokenAuthFile ? readTokenFile(await readFile(flags.tokenAuthFile), flags.tokenAuthFile) : undefined,
+      tokens: flags.tokenAuthFile ? readTokenFile(await readTextFile(flags.tokenAuthFile), flags.tokenAuthFile) : undefined,
       admission: await admissionSettings(flags.admissionControlConfigFile),
       ...serviceAccountOptions(flags),
       audit: audit.settings,

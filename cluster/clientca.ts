@@ -3,6 +3,7 @@ import { readFileSync, statSync } from "node:fs";
 import { type Client, isNotFound } from "../client/index.js";
 import { pemBlocks } from "../kinds/certificates/pem.js";
 import type { KubeObject } from "../kinds/object.js";
+import { decodeText } from "../kinds/text.js";
 import { type Authorities, readAuthorities } from "../server/auth/clientcertificates.js";
 
 /** The shortest time between two looks at the file. */
@@ -25,7 +26,7 @@ export function clientAuthorities(own: string, file: string | undefined, onError
   if (file === undefined) return () => ours;
   const read = (): Authorities => {
     try {
-      const others = readAuthorities(readFileSync(file, "utf8"));
+      const others = readAuthorities(decodeText(readFileSync(file)));
       return { certificates: [...ours.certificates, ...others.certificates], pem: ours.pem + others.pem };
     } catch (error) {
       throw new Error(`${file} has no authorities for client certificates: ${(error as Error).message}`);

@@ -1,15 +1,14 @@
 /** Reads the file of `--node-pools`, and finds what is wrong with node pools. */
-import { readFile } from "node:fs/promises";
 import { byteLength, isDNS1123Label } from "../apimachinery/names.js";
 import { compareQuantity, isQuantity } from "../apimachinery/quantity.js";
 import { isExtendedResource, isHugePageName } from "../kinds/core/pod/resources.js";
 import { validateNode } from "../kinds/core/node/validate.js";
 import { didYouMean } from "../kinds/nearest.js";
 import type { KubeObject } from "../kinds/object.js";
-import { LinesError, textOfFile } from "../kinds/text.js";
+import { LinesError } from "../kinds/text.js";
 import { validateLabels } from "../kinds/validation/metadata.js";
 import { type NodePool, nodeOf } from "../kubelet/node/pools.js";
-import { yamlToJson } from "../server/codec/yaml.js";
+import { readYamlFile } from "./data/documents.js";
 import { isObject, isText, isWhole, type OptionRule, shown } from "./rules.js";
 
 /** The most nodes of a new cluster, as for `--nodes`. */
@@ -118,11 +117,7 @@ export const countNodes = (pools: readonly NodePool[]): number => pools.reduce((
 
 /** Reads the pools in a YAML or JSON file. Throws an error with a line for each mistake. */
 export async function readNodePools(file: string): Promise<readonly NodePool[]> {
-  const text = textOfFile(await readFile(file), file).replace(/\r\n?/g, "\n");
-  const { value, duplicates } = await yamlToJson(text).catch((error: Error) => {
-    throw new Error(`${file}: ${error.message}`);
-  });
-  if (duplicates.length > 0) throw new LinesError(duplicates.map((one) => `${file}: ${one}`));
+  const value = await readYamlFile(file);
   const { nodePools, ...others } = (isObject(value) ? value : {}) as PoolFields;
   if (nodePools === undefined) throw new Error(`${file}: this file has no list \`nodePools\` at its beginning`);
   const foreign = Object.keys(others).map((name) => `${file}: beside nodePools, there is no field ${JSON.stringify(name)}`);

@@ -4,6 +4,7 @@
 import { readFile } from "node:fs/promises";
 import type { Client } from "../client/index.js";
 import { quote } from "../apimachinery/field.js";
+import { decodeText } from "../kinds/text.js";
 import { DEFAULT_AUDIENCES } from "../server/auth/authenticator.js";
 import type { TokenOptions } from "../server/auth/serviceaccounts/index.js";
 import { type PublicKey, publicKeys, signingKey } from "../server/auth/serviceaccounts/keys.js";
@@ -39,7 +40,7 @@ function checkJwksUri(uri: string): void {
 /** Reads a file of keys. Throws if it cannot be read or has no keys. */
 async function keysIn<T>(file: string, what: string, parse: (text: string) => T): Promise<T> {
   try {
-    return parse(await readFile(file, "utf8"));
+    return parse(decodeText(await readFile(file)));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") throw error;
     throw new Error(`error reading ${what} key file ${file}: ${(error as Error).message}`);

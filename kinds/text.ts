@@ -1,19 +1,36 @@
-/**
- * Decodes the text of a file: UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell writes it. The mark is removed. Invalid bytes become U+FFFD, or an
- * error if `fatal`.
- */
-export function decodeText(bytes: Uint8Array, fatal = false): string {
-  const [first, second] = bytes;
-  const encoding = first === 0xff && second === 0xfe ? "utf-16le" : first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
-  return new TextDecoder(encoding, { fatal }).decode(bytes);
+/** The encoding of a file that begins with these bytes: UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell writes it. */
+export const encodingOf = ([first, second]: Uint8Array): string =>
+  first === 0xff && second === 0xfe ? "utf-16le" : first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
+
+/** Decodes the text of a file, and removes a byte order mark. Invalid bytes become U+FFFD, or an error if `fatal`. */
+export const decodeText = (bytes: Uint8Array, fatal = false): string => new TextDecoder(encodingOf(bytes), { fatal }).decode(bytes);
+
+/** Compression formats by their first bytes, in hex. */
+const SIGNATURES = { gzip: "1f8b", zip: "504b0304", bzip2: "425a68..314159", xz: "fd377a585a00", zstd: "28b52ffd" };
+
+export function compressionOf(bytes: Uint8Array): string | undefined {
+  const start = Buffer.from(bytes.subarray(0, 8)).toString("hex");
+  return Object.entries(SIGNATURES).find(([, signature]) => new RegExp(`^${signature}`).test(start))?.[0];
 }
 
-/** The same for a file that a user wrote. Other encodings are refused with an error that names the file, because mockube cannot know which one it is. */
+/** Throws an error that names the cause if a file that begins with these bytes is not text in a supported encoding. */
+export function assertText(bytes: Uint8Array, file: string): void {
+  const compression = compressionOf(bytes);
+  if (compression) throw new Error(`${file}: this file is compressed with ${compression}. Decompress it first`);
+  if (decodeText(bytes.subarray(0, 256)).includes("\0"))
+    throw new Error(`${file}: this file contains NUL bytes: it is binary, UTF-32, or UTF-16 without a byte order mark. Save it as UTF-8`);
+}
+
+/** Decodes a file that a user wrote. Other encodings are refused, because mockube cannot know which one it is. */
 export function textOfFile(bytes: Uint8Array, file: string): string {
+  assertText(bytes, file);
   try {
     return decodeText(bytes, true);
   } catch {
-    throw new Error(`${file}: this is no text in UTF-8, nor in UTF-16 with a byte order mark`);
+    const line = decodeText(bytes)
+      .split("\ufffd", 1)[0]
+      .split(/\r\n?|\n/).length;
+    throw new Error(`${file}, line ${line}: this is not valid ${encodingOf(bytes).toUpperCase()}. Save the file as UTF-8`);
   }
 }
 

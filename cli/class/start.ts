@@ -1,9 +1,9 @@
 /** The action of `mockube class`, loaded when it runs, because other commands do not need it. */
-import { readFile, realpath } from "node:fs/promises";
+import { realpath } from "node:fs/promises";
 import path from "node:path";
 import type { ClusterOptions } from "../../cluster/index.js";
-import { decodeText } from "../../kinds/text.js";
-import { CliError, explain } from "../errors.js";
+import { readTextFile } from "../../cluster/text-file.js";
+import { explain } from "../errors.js";
 import { giveBackWhenIdle } from "../idle.js";
 import { dim, print, tell, warn } from "../print.js";
 import { untilSignal } from "../signals.js";
@@ -30,8 +30,7 @@ export interface ClassFlags {
 
 async function namesOf({ learners, names, namesFile }: ClassFlags): Promise<readonly string[] | undefined> {
   if (namesFile !== undefined) {
-    const text = decodeText(await readFile(namesFile));
-    if (text.includes("\uFFFD")) throw new CliError(`${namesFile} is not in UTF-8: save it as UTF-8, so that names stay what they are`);
+    const text = await readTextFile(namesFile);
     return /\.(csv|tsv)$/i.test(namesFile) ? namesInTable(text) : namesIn(text);
   }
   return names ?? (learners === undefined ? undefined : numbered(learners));

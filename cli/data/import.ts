@@ -31,10 +31,10 @@ async function importCluster(paths: readonly string[], flags: ImportFlags, comma
   await mustBeMockube(api, `kubectl apply -R -f ${paths[0]}`);
   const { importInto, readObjects, readPath, wireTo } = await import("../../cluster/data/index.js");
   const found = [];
-  for (const path of paths) found.push(...(path === "-" ? await readObjects(await input(), "standard input") : await readPath(path)));
+  for (const path of paths) found.push(path === "-" ? await readObjects(await input(), "standard input") : await readPath(path));
   const wire = wireTo(api.access);
   try {
-    const { created, changed, unchanged, namespaces, refused } = await importInto(wire, found, { namespace: flags.namespace || api.namespace });
+    const { created, changed, unchanged, namespaces, refused } = await importInto(wire, found.flat(), { namespace: flags.namespace || api.namespace });
     for (const name of namespaces) print(`made the namespace ${name}, which no file brings`);
     print(`${formatCount(created, "object")} created, ${changed} changed, ${unchanged} there already`);
     if (refused.length > 0) throw new CliError([`${formatCount(refused.length, "object")} refused:`, ...refused]);

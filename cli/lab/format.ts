@@ -1,9 +1,9 @@
 /** Reads a lab from its folder: lab.yaml has the steps, checks and solutions; en.md and other languages have the texts; files/ has the learner's files. */
-import { cp, mkdir, readdir, readFile, stat } from "node:fs/promises";
+import { cp, mkdir, readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
-import { textOfFile } from "../../kinds/text.js";
+import { readTextFile } from "../../cluster/text-file.js";
 import { CliError } from "../errors.js";
 import { type StepWords, type LabWords, wordsOf } from "./words.js";
 
@@ -102,14 +102,14 @@ function* missingIn({ steps }: Pick<Lab, "steps">, words: LabWords): Generator<s
 
 /** Errors: CliError with all mistakes. */
 export async function readLab(folder: string): Promise<Lab> {
-  const read = async (file: string): Promise<string> => textOfFile(await readFile(path.join(folder, file)), path.join(folder, file));
-  const fields = parse(await read("lab.yaml")) as unknown;
+  const { readYamlText } = await import("../../cluster/data/documents.js");
+  const fields = parse(await readYamlText(path.join(folder, "lab.yaml"))) as unknown;
   const mistakes = isFields(fields) ? [...mistakesOf(fields)].map((mistake) => `lab.yaml: ${mistake}`) : ["lab.yaml: it has no fields"];
   const lab = fields as Pick<Lab, "level" | "minutes" | "order" | "exam" | "steps">;
   const words = new Map<string, LabWords>();
   for (const file of (await readdir(folder)).sort()) {
     const language = /^([a-z]{2})\.md$/.exec(file)?.[1];
-    if (language) words.set(language, wordsOf(await read(file)));
+    if (language) words.set(language, wordsOf(await readTextFile(path.join(folder, file))));
   }
   if (words.size === 0) mistakes.push("there is no en.md with the words");
   if (mistakes.length === 0) for (const [language, one] of words) for (const missing of missingIn(lab, one)) mistakes.push(`${language}.md: ${missing}`);

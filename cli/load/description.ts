@@ -1,13 +1,10 @@
 /** Reads the file that says what `mockube load` does. */
-import { readFile } from "node:fs/promises";
 import path from "node:path";
+import { readYamlFile } from "../../cluster/data/documents.js";
 import { toPortable } from "../../cluster/data/portable.js";
 import type { KubeObject } from "../../kinds/object.js";
-import { textOfFile } from "../../kinds/text.js";
 import { parseDuration } from "../../kinds/time.js";
-import { type ExactJson, plain } from "../../server/codec/json.js";
-import { yamlToJson } from "../../server/codec/yaml.js";
-import { CliError } from "../errors.js";
+import { about } from "../errors.js";
 import type { LoadRamp, LoadRate } from "./rate.js";
 import { compileTemplate, type Filler } from "./template.js";
 
@@ -42,21 +39,13 @@ const MOST = 1_000_000;
 
 export async function readDescription(file: string): Promise<LoadDescription> {
   const at = { folder: path.dirname(file), name: path.basename(file).replace(/\.\w+$/, "") };
+  const value = await readYamlFile(file);
   try {
-    return await describeLoad(await readYaml(file), at);
+    return await describeLoad(value, at);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== undefined) throw error;
-    throw new CliError(`${file}: ${(error as Error).message}`);
+    throw about(file, error as Error);
   }
-}
-
-async function readYaml(file: string): Promise<unknown> {
-  const text = textOfFile(await readFile(file), file);
-  const documents = text.split(/^---(?=\s|$)/m).filter((document) => /^\s*[^\s#]/m.test(document));
-  if (documents.length > 1) throw new Error(`${path.basename(file)} has ${documents.length} documents, and may have one`);
-  const { value, duplicates } = await yamlToJson(text);
-  if (duplicates.length > 0) throw new Error(duplicates.join("; "));
-  return plain(value as ExactJson);
 }
 
 /** `at`: the folder from which paths of templates begin, and the name if the description has none. Throws an Error that names the wrong field. */
@@ -98,7 +87,7 @@ function rateOf({ rate, burst, stages }: LoadFields): LoadRate {
 
 async function objectsOf(value: unknown, place: string, { name, folder }: { readonly name: string; readonly folder: string }): Promise<LoadObjects> {
   const all = fieldsOf(value, place, ["count", "scale", "update", "delete", "patch", "template"]);
-  const template = fieldsOf(typeof all.template === "string" ? await readYaml(path.resolve(folder, all.template)) : all.template, `${place}.template`);
+  const template = fieldsOf(typeof all.template === "string" ? await readYamlFile(path.resolve(folder, all.template)) : all.template, `${place}.template`);
   const { apiVersion, kind } = template;
   if (typeof apiVersion !== "string" || typeof kind !== "string") throw new Error(`${place}.template: needs an apiVersion and a kind`);
   const given = fieldsOf(template.metadata ?? {}, `${place}.template.metadata`);

@@ -1,9 +1,9 @@
-import { readdir, readFile, realpath, stat } from "node:fs/promises";
+import { readdir, realpath, stat } from "node:fs/promises";
 import path from "node:path";
 import type { KubeObject } from "../../kinds/object.js";
-import { textOfFile } from "../../kinds/text.js";
-import { plain, type ExactJson } from "../../server/codec/json.js";
-import { yamlToJson } from "../../server/codec/yaml.js";
+import { LinesError, textOfFile } from "../../kinds/text.js";
+import { readTextFile } from "../text-file.js";
+import { parseDocument, type SourceDocument, splitDocuments } from "./documents.js";
 import { isTemplate, templateLine } from "./templates.js";
 
 /** An object, and the place where it was found: `web.yaml`, or `all.yaml, line 12`. */
@@ -15,9 +15,9 @@ export interface ManifestObject {
 /** The objects of a file, or of all `.yaml`, `.yml` and `.json` files in a folder and below it. Names that begin with a dot are ignored. */
 export async function readPath(place: string): Promise<ManifestObject[]> {
   const files = await filesIn(place, new Set());
-  const found: ManifestObject[] = [];
-  for (const file of files) found.push(...(await readObjects(await readFile(file), file)));
-  return found;
+  const found: ManifestObject[][] = [];
+  for (const file of files) found.push(await readObjects(await readTextFile(file), file));
+  return found.flat();
 }
 
 async function filesIn(place: string, above: ReadonlySet<string>): Promise<string[]> {
@@ -55,12 +55,11 @@ const SOURCES: Readonly<Record<string, (place: string) => string>> = {
  */
 export async function readObjects(content: string | Uint8Array, source: string): Promise<ManifestObject[]> {
   const text = (typeof content === "string" ? content.replace(/^\ufeff/, "") : textOfFile(content, source)).replace(/\r\n?/g, "\n");
-  // JSON documents can follow each other without a separator
-  const documents = documentsOf(/^\s*\{/.test(text) ? text.replace(/\}[ \t]*\n(?=\{)/g, "}\n--- ") : text);
+  const documents = splitDocuments(text);
   const found: ManifestObject[] = [];
-  for (const { text: document, line } of documents) {
-    const at = documents.length > 1 ? `${source}, line ${line}` : source;
-    const value = await parsed(document, source, line);
+  for (const document of documents) {
+    const at = documents.length > 1 ? `${source}, line ${document.line}` : source;
+    const value = await parseManifest(document, source);
     if (value !== null) for (const object of objectsIn(value, at)) found.push({ object, source: at });
   }
   if (found.some(({ object }) => isTemplate(object))) throw new Error(`${source}, line ${templateLine(text)}: ${TEMPLATE}`);
@@ -69,39 +68,12 @@ export async function readObjects(content: string | Uint8Array, source: string):
 
 const TEMPLATE = "this still holds {{ … }}: it is a template. Fill it in first, for example with `helm template`, and take what comes out";
 
-interface ManifestDocument {
-  readonly text: string;
-  /** The number of its first line, counted from 1. */
-  readonly line: number;
-}
-
-/** Splits YAML into its documents. A line with `---` always begins one and a line with `...` ends it, even inside a text. */
-function documentsOf(text: string): ManifestDocument[] {
-  if (!/^(?:---|\.\.\.)(?:\s|$)/m.test(text)) return [{ text, line: 1 }];
-  const documents: { lines: string[]; line: number }[] = [{ lines: [], line: 1 }];
-  for (const [i, line] of text.split("\n").entries()) {
-    const mark = /^(?:---|\.\.\.)(?=\s|$)/.test(line);
-    // text behind the `---` belongs to the document
-    if (mark) documents.push({ lines: [line.slice(3).trimStart()], line: i + 1 });
-    else documents.at(-1)?.lines.push(line);
-  }
-  return documents
-    .filter(({ lines }) => lines.some((line) => !/^\s*(?:#.*)?$|^%/.test(line)))
-    .map(({ lines, line }) => {
-      const first = lines.findIndex((l) => !/^\s*(?:#.*)?$/.test(l));
-      return { text: lines.slice(first).join("\n"), line: line + first };
-    });
-}
-
-async function parsed(text: string, source: string, line: number): Promise<unknown> {
-  const read = await yamlToJson(text).catch((error: Error) => error);
-  if (!(read instanceof Error) && read.duplicates.length === 0) return plain(read.value as ExactJson);
-  const template = read instanceof Error ? templateLine(text) : undefined;
-  if (template !== undefined) throw new Error(`${source}, line ${line + template - 1}: ${TEMPLATE}`);
-  // parsed again with as many empty lines in front, so that the error names the right line
-  const told = await yamlToJson("\n".repeat(line - 1) + text).catch((error: Error) => error);
-  throw new Error(`${source}: ${told instanceof Error ? told.message : `yaml: ${told.duplicates.join("; ")}`}`);
-}
+const parseManifest = (document: SourceDocument, source: string): Promise<unknown> =>
+  parseDocument(document, source).catch((error: Error) => {
+    // duplicate keys are not a sign of a template
+    const template = error instanceof LinesError ? undefined : templateLine(document.text);
+    throw template === undefined ? error : new Error(`${source}, line ${document.line + template - 1}: ${TEMPLATE}`);
+  });
 
 type ManifestFields = Readonly<Record<string, unknown>>;
 const isFields = (value: unknown): value is ManifestFields => typeof value === "object" && value !== null && !Array.isArray(value);

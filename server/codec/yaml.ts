@@ -1,16 +1,9 @@
 /** Reads and writes YAML as sigs.k8s.io/yaml (on go.yaml.in/yaml/v2) does. */
 import { JsonEntries, keysIn, NumberText, parseExactly, plain, RawText, countJsonKeys, type ExactJson } from "./json.js";
 import { sortedDeep } from "./specials.js";
-import { readYaml } from "./yaml/read.js";
+import { readYaml, type YamlJson } from "./yaml/read.js";
 import { sourceOf } from "./yaml/source.js";
 import { emitYaml } from "./yamlout.js";
-
-/** A YAML document as JSON, with sorted keys, as after Go's conversion to JSON. */
-interface YamlJson {
-  readonly value: unknown;
-  /** Findings of strict decoding: `line 6: key "a" already set in map`. */
-  readonly duplicates: readonly string[];
-}
 
 /** The text of yaml.v2 for several findings in one error. */
 export const duplicatesMessage = (duplicates: readonly string[]): string => `yaml: unmarshal errors:\n  ${duplicates.join("\n  ")}`;

@@ -15,7 +15,7 @@ describe("--token-auth-file", () => {
   ])("reads a file with %s", (_, bytes) => expect([...readTokenFile(bytes, "f")]).toEqual([["a", { name: "ann", uid: "1", groups: [] }]]));
   it("refuses a file in the code page of a country by its name", () => {
     expect(() => readTokenFile(Buffer.from("a,Jürgen,1\n", "latin1"), "users.csv")).toThrow(
-      new Error("users.csv: this is no text in UTF-8, nor in UTF-16 with a byte order mark"),
+      new Error("users.csv, line 1: this is not valid UTF-8. Save the file as UTF-8"),
     );
   });
   it.each([

@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
+import { decodeText } from "../../../kinds/text.js";
 import { parseDuration } from "../../../kinds/time.js";
 import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
 import { flagOf, linesOf, once, type PropertyReaders, unknownProperty } from "../../corefile/read.js";
@@ -62,7 +63,7 @@ function watched(file: string): HostsFile["read"] {
     try {
       const { mtimeMs, size } = await stat(file);
       if (last === `${mtimeMs} ${size}`) return undefined;
-      const text = await readFile(file, "utf8");
+      const text = decodeText(await readFile(file));
       last = `${mtimeMs} ${size}`;
       return text;
     } catch {

@@ -15,6 +15,8 @@ type NodePlace = "flow" | "block" | "beside key";
 export class YamlParser {
   readonly nodes = new Nodes();
   done = false;
+  /** The line, counted from 0, at which text follows the document without a marker. go-yaml ignores that text. */
+  trailingLine: number | undefined;
 
   private state: YamlParserState = this.documentStart;
   private readonly states: YamlParserState[] = [];
@@ -82,7 +84,8 @@ export class YamlParser {
 
   /** The text after the document is not parsed, but its first token must be valid. */
   private documentEnd(): YamlParserState {
-    this.scanner.peek();
+    const { type, line } = this.scanner.peek();
+    if (type !== "end" && type !== "document start" && type !== "document end") this.trailingLine = line;
     this.done = true;
     return this.documentEnd;
   }

@@ -6,8 +6,17 @@ import { YamlScanner } from "./scanner.js";
 import type { YamlSource } from "./source.js";
 import { YamlValues } from "./values.js";
 
+/** A YAML document as JSON, with sorted keys, as after Go's conversion to JSON. */
+export interface YamlJson {
+  readonly value: unknown;
+  /** Findings of strict decoding: `line 6: key "a" already set in map`. */
+  readonly duplicates: readonly string[];
+  /** The line, counted from 0, of text that follows the document and was ignored. */
+  readonly trailingLine?: number;
+}
+
 /** The value of the first document, and the findings of strict decoding. Throws DecodeError: `yaml: line 3: …`. */
-export function readYaml({ text, fault }: YamlSource): { readonly value: unknown; readonly duplicates: readonly string[] } {
+export function readYaml({ text, fault }: YamlSource): YamlJson {
   const parser = new YamlParser(new YamlScanner(text, fault));
   try {
     while (!parser.done) parser.step();
@@ -16,5 +25,5 @@ export function readYaml({ text, fault }: YamlSource): { readonly value: unknown
   }
   const values = new YamlValues(parser.nodes);
   while (!values.done) values.step();
-  return values;
+  return { value: values.value, duplicates: values.duplicates, trailingLine: parser.trailingLine };
 }

@@ -185,7 +185,7 @@ describe("mockube class", () => {
   it("says when names would not stay what they are", async () => {
     const file = path.join(folder, "names.txt");
     writeFileSync(file, Buffer.from([0xb1, 0xe8, 0x0a]));
-    expect((await mockube(["class", "--names-file", file, "--state", path.join(folder, "none")]).ended).stderr).toContain(`${file} is not in UTF-8`);
+    expect((await mockube(["class", "--names-file", file, "--state", path.join(folder, "none")]).ended).stderr).toContain("this is not valid UTF-8");
   });
   it("throws away what learners have done only with --again, and never their links", { timeout: 60_000 }, async () => {
     const state = path.join(folder, "killed");

@@ -125,7 +125,7 @@ describe("a description with a mistake", () => {
     try {
       await writeFile(path.join(folder, "two.yaml"), "# both\n---\napiVersion: v1\nkind: Pod\n---\napiVersion: v1\nkind: Service\n");
       await writeFile(file, "---\nobjects: [{ template: two.yaml }]\n");
-      await expect(readDescription(file)).rejects.toThrow(`${file}: two.yaml has 2 documents, and may have one`);
+      await expect(readDescription(file)).rejects.toThrow(`${file}: ${path.join(folder, "two.yaml")}, line 6: a second document begins here`);
     } finally {
       await rm(folder, { recursive: true });
     }

@@ -66,12 +66,12 @@ describe("files with objects, as people save them", () => {
     [
       "the code page of Western Europe",
       Buffer.from(`${config("a")}data: {x: Grüße}\n`, "latin1"),
-      "a.yaml: this is no text in UTF-8, nor in UTF-16 with a byte order mark",
+      "a.yaml, line 5: this is not valid UTF-8. Save the file as UTF-8",
     ],
-    ["the code page of Korea", Buffer.from([0x61, 0x3a, 0x20, 0xb0, 0xa1, 0x0a]), "a.yaml: this is no text in UTF-8, nor in UTF-16 with a byte order mark"],
-    ["no text", new Uint8Array([0x80, 0x81]), "a.yaml: this is no text in UTF-8, nor in UTF-16 with a byte order mark"],
+    ["the code page of Korea", Buffer.from([0x61, 0x3a, 0x20, 0xb0, 0xa1, 0x0a]), "a.yaml, line 1: this is not valid UTF-8. Save the file as UTF-8"],
+    ["no text", new Uint8Array([0x80, 0x81]), "a.yaml, line 1: this is not valid UTF-8. Save the file as UTF-8"],
   ])("refuses %s", async (_, content, message) => {
-    await expect(readObjects(content, "a.yaml")).rejects.toThrow(new Error(message));
+    await expect(readObjects(content, "a.yaml")).rejects.toHaveProperty("message", message);
   });
 });
 

@@ -1,0 +1,80 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import os from "node:os";
+import path from "node:path";
+import { gzipSync } from "node:zlib";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { admissionSettings } from "../../cli/admission.js";
+import { auditLog } from "../../cli/audit.js";
+import { explain } from "../../cli/errors.js";
+import { readDescription } from "../../cli/load/description.js";
+import { clientAuthorities } from "../../cluster/clientca.js";
+import { readNodePools } from "../../cluster/nodepools.js";
+import { tokenSettings } from "../../cluster/serviceaccounts.js";
+import { makeCertificates } from "../../server/auth/ca.js";
+
+let folder = "";
+let count = 0;
+beforeAll(async () => {
+  folder = await mkdtemp(path.join(os.tmpdir(), "input-files-"));
+});
+afterAll(() => rm(folder, { recursive: true }));
+
+async function saved(content: string | Uint8Array): Promise<string> {
+  const file = path.join(folder, `${++count}.yaml`);
+  await writeFile(file, content);
+  return file;
+}
+
+const POD = "apiVersion: v1\nkind: Pod\n";
+const ADMISSION = "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\n";
+
+describe.each<[string, string, (file: string) => Promise<unknown>]>([
+  ["--node-pools", "nodePools:\n- name: a\n", readNodePools],
+  [
+    "--audit-policy-file",
+    "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metadata\n",
+    (auditPolicyFile) => auditLog({ auditPolicyFile } as never, () => {}),
+  ],
+  ["--admission-control-config-file", `${ADMISSION}plugins: []\n`, (file) => admissionSettings(file)],
+  [
+    "the configuration of an admission plugin",
+    "apiVersion: pod-security.admission.config.k8s.io/v1\nkind: PodSecurityConfiguration\n",
+    async (file) => admissionSettings(await saved(`${ADMISSION}plugins: [{name: PodSecurity, path: ${JSON.stringify(file)}}]\n`)),
+  ],
+  ["a load description", "objects:\n- template: {apiVersion: v1, kind: Pod}\n", readDescription],
+  ["a load template", POD, async (file) => readDescription(await saved(`objects: [{template: ${JSON.stringify(file)}}]\n`))],
+])("%s", (_, text, read) => {
+  const lines = text.split("\n").length - 1;
+  const failure = (file: string): Promise<string> => read(file).then(() => "accepted", explain);
+
+  it.each<[string, string | Uint8Array]>([
+    ["empty documents around it", `---\n# none\n---\n${text}---\n`],
+    ["UTF-16 and CRLF", Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le")],
+  ])("is read with %s", async (_, content) => expect(await failure(await saved(content))).toBe("accepted"));
+
+  it.each<[string, string | Uint8Array, string]>([
+    ["a second document", `${text}---\n${text}`, `, line ${lines + 2}: a second document begins here`],
+    ["a second document after ...", `${text}...\n${text}`, `, line ${lines + 2}: a second document begins here`],
+    ["text after the document", `${text.replace(/^(?=.)/gm, "  ")}more: 1\n`, `, line ${lines + 1}: unexpected text after the end of the document`],
+    ["gzip", gzipSync(text), ": this file is compressed with gzip"],
+    ["UTF-16 without a byte order mark", Buffer.from(text, "utf16le"), ": this file contains NUL bytes"],
+    ["Latin-1", Buffer.from(`${text}# café\n`, "latin1"), `, line ${lines + 1}: this is not valid UTF-8`],
+  ])("is refused with %s, by file and cause", async (_, content, message) => {
+    const file = await saved(content);
+    expect(await failure(file)).toContain(file + message);
+  });
+
+  it("is refused by name if it is a folder", async () => expect(await failure(folder)).toBe(`${folder} is a folder`));
+});
+
+describe("PEM files in UTF-16, as PowerShell's > writes them", () => {
+  const { ca } = makeCertificates([], [], Date.now());
+  const utf16 = (pem: string): Promise<string> => saved(Buffer.from(`\ufeff${pem.replaceAll("\n", "\r\n")}`, "utf16le"));
+
+  it("--client-ca-file", async () => {
+    expect(clientAuthorities("", await utf16(ca.cert), () => {})().certificates).toHaveLength(1);
+  });
+  it("--service-account-signing-key-file", async () => {
+    await expect(tokenSettings({ serviceAccountSigningKeyFile: await utf16(ca.key) }, "")).resolves.toHaveProperty("keys");
+  });
+});
