@@ -76,7 +76,10 @@ async function run(api: ClusterApi, { clean = false, json }: LoadRunFlags, open:
   void untilSignal().then(() => stop.abort());
   const source = await open({ api, isCleaned: clean, signal });
   const pods = await watchPods(api, server, source.namespaces);
-  const report = new LoadReport();
+  const report = new LoadReport((warning) => {
+    progress();
+    tell(`Warning: ${warning}`);
+  });
   const began = performance.now();
   const seconds = (): number => (performance.now() - began) / 1000;
   const show = (): void =>

@@ -34,30 +34,51 @@ interface Turn {
   readonly slot: Slot;
 }
 
-export function* planLoad(description: LoadDescription): Generator<LoadStep, void> {
+/** The positions of some objects of a template: `from` is included, `to` is not. */
+interface Range {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** A round with more requests than this is planned in batches of objects, one after the other, which bounds the planner's memory and pauses. */
+const BATCH_SIZE = 250_000;
+
+export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE): Generator<LoadStep, void> {
   const random = seededRandom(description.seed);
   const moments = momentsOf(description.rate);
-  const slots = description.objects.map((objects) =>
-    Array.from({ length: objects.count }, (): Slot => ({ objects, index: 0, replicas: 1, exists: false, name: "" })),
-  );
+  const size = description.objects.reduce((sum, one) => sum + one.count * (1 + one.scale + one.update + one.delete), 0);
+  const batches = Math.ceil(size / batchSize);
+  // by batch and template: the objects that the next round continues with
+  const kept: Slot[][][] = [];
   const last = description.objects.map(() => 0);
   for (let round = 0; round < description.rounds; round++) {
-    const turns = slots.flatMap((some, i) => turnsOf(some, description.objects[i], random)).sort((a, b) => a.order - b.order);
-    if (turns.length === 0) return;
-    for (const { verb, slot } of turns) {
-      const { value: at } = moments.next();
-      if (at === undefined) return;
-      if (verb === "create") slot.index = ++last[description.objects.indexOf(slot.objects)];
-      const body = bodyOf(verb, slot, random);
-      slot.exists = verb !== "delete";
-      yield { at, verb, objects: slot.objects, name: slot.name, namespace: ((slot.index - 1) % description.namespaces) + 1, body };
+    let isEmpty = true;
+    for (let batch = 0; batch < batches; batch++) {
+      // rounded up, so that the first batch has an object of every template
+      const ranges = description.objects.map(({ count }) => ({ from: Math.ceil((count * batch) / batches), to: Math.ceil((count * (batch + 1)) / batches) }));
+      const slots = kept[batch] ?? description.objects.map((objects, i) => freeSlots(objects, ranges[i]));
+      if (description.rounds > 1) kept[batch] = slots;
+      const turns = slots.flatMap((some, i) => turnsOf(some, ranges[i], description.objects[i], random)).sort((a, b) => a.order - b.order);
+      isEmpty &&= turns.length === 0;
+      for (const { verb, slot } of turns) {
+        const { value: at } = moments.next();
+        if (at === undefined) return;
+        if (verb === "create") slot.index = ++last[description.objects.indexOf(slot.objects)];
+        const body = bodyOf(verb, slot, random);
+        slot.exists = verb !== "delete";
+        yield { at, verb, objects: slot.objects, name: slot.name, namespace: ((slot.index - 1) % description.namespaces) + 1, body };
+      }
     }
+    if (isEmpty) return;
   }
 }
 
+const freeSlots = (objects: LoadObjects, { from, to }: Range): Slot[] =>
+  Array.from({ length: to - from }, () => ({ objects, index: 0, replicas: 1, exists: false, name: "" }));
+
 /** What happens to these objects in one round. Each is created before it is changed, and deleted last. */
-function turnsOf(slots: readonly Slot[], { scale, update, delete: remove }: LoadObjects, random: Random): Turn[] {
-  const times = [scale, update, remove].map((share) => spread(share, slots.length, random));
+function turnsOf(slots: readonly Slot[], range: Range, { scale, update, delete: remove }: LoadObjects, random: Random): Turn[] {
+  const times = [scale, update, remove].map((share) => spread(share, range, random));
   return slots.flatMap((slot, i) => {
     const [scaled, updated, deleted] = times.map((all) => all[i]);
     const born = slot.exists ? 0 : i / slots.length;
@@ -72,10 +93,11 @@ function turnsOf(slots: readonly Slot[], { scale, update, delete: remove }: Load
   });
 }
 
-/** How often each of `count` objects is meant, so that 30% of 10 are always 3. */
-export function spread(share: number, count: number, random: Random): number[] {
+/** How often each object of the range is chosen, so that 30% of 10 are always 3, however they are divided into ranges. */
+export function spread(share: number, { from, to }: Range, random: Random): number[] {
+  const count = to - from;
   const all = Math.floor(share);
-  let more = Math.round((share - all) * count);
+  let more = Math.round((share - all) * to) - Math.round((share - all) * from);
   return Array.from({ length: count }, (_, i) => {
     const isChosen = random() * (count - i) < more;
     if (isChosen) more--;

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { Remote } from "../../cluster/remote.js";
 import type { LoadReport } from "./report.js";
 import type { LoadRequest } from "./request.js";
@@ -7,6 +7,8 @@ import type { LoadRequest } from "./request.js";
 const AT_ONCE = 50;
 /** Slightly longer than kube-apiserver's own limit of a minute. */
 const PATIENCE_MS = 70_000;
+/** Requests that are skipped do no I/O, so the loop yields to signal handlers after this many. */
+const REQUESTS_PER_TURN = 1000;
 
 interface Playing {
   readonly server: Remote;
@@ -30,7 +32,9 @@ export async function play(requests: Iterable<LoadRequest> | AsyncIterable<LoadR
   const last = new Map<string, Promise<void>>();
   // objects that this run could not create
   const refused = new Set<string>();
+  let count = 0;
   for await (const request of requests) {
+    if (++count % REQUESTS_PER_TURN === 0) await nextTurn();
     const early = request.at - (performance.now() - began);
     // timers are no more exact than this
     if (early > 1) await sleep(early, undefined, { signal }).catch(() => {});
@@ -55,7 +59,12 @@ export async function play(requests: Iterable<LoadRequest> | AsyncIterable<LoadR
 
 async function send(request: LoadRequest, { server, report, created }: Playing, refused: Set<string>): Promise<void> {
   const { method, path, type, body, creates, object } = request;
-  if (request.follows && refused.has(object)) return;
+  if (request.follows && refused.has(object)) {
+    // no request follows a deletion
+    if (method === "DELETE") refused.delete(object);
+    return;
+  }
+  const isFollowed = creates && request.follows !== undefined;
   const began = performance.now();
   try {
     const headers = { accept: "application/json", "user-agent": "mockube-load", ...(type && { "content-type": type }) };
@@ -67,14 +76,19 @@ async function send(request: LoadRequest, { server, report, created }: Playing, 
     const took = performance.now() - began;
     const text = Buffer.concat(chunks).toString();
     report.answered(request, took, code >= 300 ? refusalIn(code, text) : undefined);
-    if (code >= 300 && creates) refused.add(object);
+    for (const warning of warningsIn(response.headers.warning)) report.warned(request, warning);
+    if (code >= 300 && isFollowed) refused.add(object);
     if (code === 201 && creates) created?.(request, text);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (creates) refused.add(object);
+    if (isFollowed) refused.add(object);
     report.answered(request, performance.now() - began, [code ?? "no answer", message]);
   }
 }
+
+/** The texts in `Warning` headers, which Node joins with commas: `299 - "one", 299 - "two"`. Their bytes are UTF-8. */
+const warningsIn = (header = ""): string[] =>
+  [...header.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)].map(([, text]) => Buffer.from(text.replace(/\\(.)/g, "$1"), "latin1").toString());
 
 function refusalIn(code: number, text: string): readonly [reason: string, message: string] {
   try {

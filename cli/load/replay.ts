@@ -1,11 +1,10 @@
 /** Makes requests of the writes in an audit log. */
-import { createReadStream } from "node:fs";
-import { createInterface } from "node:readline";
 import type { Event as AuditEvent } from "../../kinds/schema/api/audit.v1.js";
 import { jsonText } from "../../apimachinery/exact.js";
 import { isBuiltIn } from "../../cluster/data/groups.js";
 import { parseJson } from "../../server/codec/json.js";
 import { CliError } from "../errors.js";
+import { MAX_LINE_LENGTH, readLines } from "./log-lines.js";
 import { type LoadRequest, MERGE_PATCH, STRATEGIC_PATCH } from "./request.js";
 
 const METHODS: Readonly<Record<string, string>> = { create: "POST", update: "PUT", patch: "PATCH", delete: "DELETE", deletecollection: "DELETE" };
@@ -17,27 +16,38 @@ const UNPLAYABLE = new Set(["exec", "attach", "portforward", "proxy", "token"]);
 const REVIEWS = /reviews$/;
 const WRITE = /"verb":\s*"(?:create|update|patch|delete|deletecollection)"/;
 
-/** How many writes could not be played, because the log does not have their objects. */
-export interface ReplayGaps {
-  without: number;
+export interface ReplayCounts {
+  /** Writes that the log has everything for. */
+  playable: number;
+  /** Writes that cannot be played, because the log does not have their objects. */
+  incomplete: number;
 }
 
 /** `speed`: 10 plays ten seconds of the log in one. */
-export async function* replay(file: string, speed: number, gaps: ReplayGaps): AsyncGenerator<LoadRequest, void> {
+export async function* replay(file: string, speed: number, counts: ReplayCounts, signal: AbortSignal): AsyncGenerator<LoadRequest, void> {
   let first: number | undefined;
   let number = 0;
-  for await (const line of createInterface({ input: createReadStream(file) })) {
+  let hasText = false;
+  let hasEvents = false;
+  for await (const whole of readLines(file, signal)) {
     number++;
-    if (!line.trim() || (line.startsWith("{") && !WRITE.test(line))) continue;
+    // this also removes a byte order mark where files were joined
+    const line = whole.trim();
+    if (!line) continue;
+    hasText = true;
+    hasEvents ||= line.includes('"requestURI"');
+    if (line.startsWith("{") && !WRITE.test(line)) continue;
+    if (whole.length > MAX_LINE_LENGTH) throw new CliError(`${file}, line ${number}: this line has more than ${MAX_LINE_LENGTH / 1e6} million characters`);
     const event = eventIn(line);
     if (!event) throw new CliError(`${file}, line ${number}: this is no event of an audit log in JSON`);
     if (!isPlayable(event)) continue;
     const time = Date.parse(event.requestReceivedTimestamp ?? "");
     first ??= time;
     const request = replayed(event, Math.max(0, time - first) / speed);
+    counts[request ? "playable" : "incomplete"]++;
     if (request) yield request;
-    else gaps.without++;
   }
+  if (hasText && !hasEvents && !signal.aborted) throw new CliError(`${file}: this file contains no audit events`);
 }
 
 function eventIn(line: string): AuditEvent | undefined {

@@ -16,11 +16,26 @@ interface LoadFailure {
   readonly message: string;
 }
 
+/** Warnings that contain the name of an object would otherwise never end. */
+const MAX_WARNINGS = 20;
+
 export class LoadReport {
   private readonly all = new Map<string, AnswerCounts>();
   private readonly failures = new Map<string, LoadFailure>();
+  private readonly warnings = new Set<string>();
   requests = 0;
   errors = 0;
+
+  /** `onWarning` is called once for each distinct warning. */
+  constructor(private readonly onWarning?: (warning: string) => void) {}
+
+  /** The server has warned of something in a request, such as an unknown field. */
+  warned({ verb, resource }: { readonly verb: string; readonly resource: string }, text: string): void {
+    const warning = `${verb} ${resource}: ${text}`;
+    if (this.warnings.size > MAX_WARNINGS || this.warnings.has(warning)) return;
+    this.warnings.add(warning);
+    this.onWarning?.(this.warnings.size > MAX_WARNINGS ? "further warnings are not shown" : warning);
+  }
 
   /** `failure`: its reason, such as `409 AlreadyExists`, and its message. */
   answered({ verb, resource }: { readonly verb: string; readonly resource: string }, ms: number, failure?: readonly [reason: string, message: string]): void {

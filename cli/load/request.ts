@@ -19,7 +19,7 @@ export interface LoadRequest {
   readonly namespace?: string;
   /** Whether the answer with code 201 is a new object. */
   readonly creates: boolean;
-  /** Whether it is only meant for an object that this run has created: one of others may have its name. */
+  /** Whether it is only meant for an object that this run has created: one of others may have its name. Absent in a replay, which sends every request. */
   readonly follows?: boolean;
 }
 

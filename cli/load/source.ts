@@ -5,7 +5,7 @@ import { CliError } from "../errors.js";
 import type { LoadDescription } from "./description.js";
 import { makeNamespace, NAMESPACES, type OwnedObject, ownedBy, removeOwned } from "./owned.js";
 import { planLoad } from "./plan.js";
-import { type ReplayGaps, replay } from "./replay.js";
+import { type ReplayCounts, replay } from "./replay.js";
 import { type LoadRequest, requestOf } from "./request.js";
 
 export interface LoadSource {
@@ -76,12 +76,12 @@ async function resourcesOf({ objects }: LoadDescription, api: ClusterApi): Promi
 }
 
 /** Plays an audit log. Namespaces that neither the cluster nor the log has are made. */
-export function recordedSource(file: string, speed: number, { api, isCleaned }: LoadTarget): LoadSource {
-  const gaps: ReplayGaps = { without: 0 };
+export function recordedSource(file: string, speed: number, { api, isCleaned, signal }: LoadTarget): LoadSource {
+  const counts: ReplayCounts = { playable: 0, incomplete: 0 };
   const namespaces = new Set<string>();
   const made: OwnedObject[] = [];
   return {
-    requests: replay(file, speed, gaps),
+    requests: replay(file, speed, counts, signal),
     namespaces,
     prepare({ resource, object, namespace, creates }) {
       if (creates && resource === NAMESPACES.name) namespaces.add(object.slice(object.lastIndexOf("/") + 1));
@@ -97,7 +97,10 @@ export function recordedSource(file: string, speed: number, { api, isCleaned }: 
       : undefined,
     // the newest first: what others need goes last
     owned: async () => made.toReversed(),
-    notes: () =>
-      gaps.without > 0 ? [`passed over ${gaps.without} writes: the log does not have their objects, which an audit policy with level Request adds`] : [],
+    notes() {
+      if (counts.incomplete > 0)
+        return [`passed over ${counts.incomplete} writes: the log does not have their objects, which an audit policy with level Request adds`];
+      return counts.playable === 0 && !signal.aborted ? [`nothing to replay: ${file} has no successful writes from clients outside the control plane`] : [];
+    },
   };
 }

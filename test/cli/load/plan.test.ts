@@ -10,7 +10,7 @@ import { seededRandom } from "../../../cluster/random.js";
 
 const AT = { folder: "/", name: "Shop 2" };
 const DEPLOYMENT = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec: { replicas: "{{2..6}}" } };
-const planOf = async (more: object): Promise<LoadStep[]> => [...planLoad(await describeLoad(more, AT))];
+const planOf = async (more: object, batchSize?: number): Promise<LoadStep[]> => [...planLoad(await describeLoad(more, AT), batchSize)];
 const told = ({ at, verb, name, namespace, body }: LoadStep): string => JSON.stringify([at, verb, name, namespace, body]);
 
 describe("the plan of a load", () => {
@@ -21,16 +21,16 @@ describe("the plan of a load", () => {
     expect((await planOf(busy)).map(told)).toEqual(first);
     expect((await planOf({ ...busy, seed: 8 })).map(told)).not.toEqual(first);
   });
-  it("has exactly the shares of the description, in each round", async () => {
-    const steps = await planOf(busy);
+  it.each([undefined, 20, 1])("has exactly the shares of the description, in each round (batch size %s)", async (batchSize) => {
+    const steps = await planOf(busy, batchSize);
     const count = (verb: string): number => steps.filter((step) => step.verb === verb).length;
     // each round makes anew what the last one has deleted
     expect(["create", "scale", "update", "delete"].map(count)).toEqual([60, 36, 180, 30]);
   });
-  it("changes only objects that exist, and gives no name twice", async () => {
+  it.each([undefined, 20])("changes only objects that exist, and gives no name twice (batch size %s)", async (batchSize) => {
     const living = new Set<string>();
     const ever = new Set<string>();
-    for (const { verb, name, namespace } of await planOf(busy)) {
+    for (const { verb, name, namespace } of await planOf(busy, batchSize)) {
       const object = `${namespace}/${name}`;
       if (verb === "create") {
         expect(ever).not.toContain(name);
@@ -41,6 +41,11 @@ describe("the plan of a load", () => {
     }
     expect(living.size).toBe(30);
     expect(new Set([...living].map((object) => object.split("/")[0]))).toEqual(new Set(["1", "2", "3"]));
+  });
+  it("begins without planning all of a billion requests, and with every template", async () => {
+    const objects = [{ template: { apiVersion: "v1", kind: "Secret" } }, { count: 1_000_000, update: "99999%", template: DEPLOYMENT }];
+    const [first, second] = planLoad(await describeLoad({ objects }, AT));
+    expect([first.name, second.name]).toEqual(["secret-1", "web-1"]);
   });
   it("scales from half of the size to one and a half of it", async () => {
     const sizes = new Map<string, number>();
@@ -76,7 +81,7 @@ describe("the plan of a load", () => {
       [2.5, 4, 10],
       [0, 4, 0],
     ]) {
-      const times = spread(share, count, seededRandom(3));
+      const times = spread(share, { from: 0, to: count }, seededRandom(3));
       expect(times.reduce((a, b) => a + b, 0)).toBe(sum);
       expect(Math.max(...times) - Math.min(...times)).toBeLessThanOrEqual(1);
     }

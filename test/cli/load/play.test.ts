@@ -152,6 +152,14 @@ describe("mockube load on a cluster", () => {
     expect(left).not.toContain("blog");
   });
 
+  it("passes on the server's warning about a misspelt field, once", async () => {
+    const template = { apiVersion: "v1", kind: "ConfigMap", date: { a: "b" } };
+    const source = await describedSource(await describeLoad({ name: "typo", rate: 500, objects: [{ count: 3, template }] }, { folder, name: "" }), target);
+    const warnings: string[] = [];
+    await play(source.requests, { server, signal, report: new LoadReport((warning) => warnings.push(warning)) });
+    expect(warnings).toEqual(['create configmaps: unknown field "date"']);
+  });
+
   it("shows its result as tables", async () => {
     const report = new LoadReport();
     report.answered({ verb: "create", resource: "pods" }, 2);

@@ -23,7 +23,7 @@ function slowServer() {
   const open: { path: string; answer: (code: number, text?: string) => void }[] = [];
   const ask = (_: string, path: string) =>
     new Promise((resolve) =>
-      open.push({ path, answer: (statusCode, text = "{}") => resolve(Object.assign(Readable.from([Buffer.from(text)]), { statusCode })) }),
+      open.push({ path, answer: (statusCode, text = "{}") => resolve(Object.assign(Readable.from([Buffer.from(text)]), { statusCode, headers: {} })) }),
     );
   return { server: { ask } as unknown as Remote, open };
 }
@@ -64,6 +64,18 @@ describe("sending requests", () => {
     for (const one of open) one.answer(201);
     await done;
     expect(report.requests).toBe(51);
+  });
+  it("notices the signal while it only skips requests", async () => {
+    const stop = new AbortController();
+    let skipped = 0;
+    function* requests() {
+      yield request("/a", { follows: false });
+      setImmediate(() => stop.abort());
+      for (; skipped < 100_000; skipped++) yield request("/a", { creates: false, follows: true });
+    }
+    const server = { ask: () => Promise.reject(new Error("refused")) } as unknown as Remote;
+    await play(requests(), { server, report: new LoadReport(), signal: stop.signal });
+    expect(skipped).toBeLessThan(100_000);
   });
 });
 
