@@ -15,6 +15,7 @@ import { withPools } from "./nodepools.js";
 import { warn } from "./print.js";
 import { inlineLess } from "./script/inlining.js";
 import { quote } from "./shell.js";
+import { withWatchdog } from "./watchdog.js";
 
 export function execCommand(): Command {
   const command = new Command("exec")
@@ -99,7 +100,7 @@ export function environmentFor({ url, token, dnsPort }: Cluster, kubeconfig: str
 /** Runs the command with this process's stdin, stdout and stderr. Signals are passed to it, and its exit code is returned. */
 export function runInTerminal([command = "", ...args]: readonly string[], env: NodeJS.ProcessEnv, cwd?: string): Promise<number> {
   return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { stdio: "inherit", env, cwd });
+    const child = withWatchdog(() => spawn(command, args, { stdio: "inherit", env, cwd }));
     const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
     process.on("SIGINT", forward).on("SIGTERM", forward);
     const done = (): void => void process.off("SIGINT", forward).off("SIGTERM", forward);

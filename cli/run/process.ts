@@ -6,6 +6,7 @@ import { constants } from "node:os";
 import path from "node:path";
 import { CliError } from "../errors.js";
 import { findProgram } from "../namespaces/tools.js";
+import { withWatchdog } from "../watchdog.js";
 
 export interface UserProcess {
   /** The exit code, after all output. */
@@ -34,7 +35,7 @@ export function startProcess(
 ): UserProcess {
   const hasGroups = process.platform !== "win32";
   // in a group of its own: Ctrl-C would reach it twice otherwise, and controller-runtime gives up its clean stop at a second signal
-  const child = spawn(program, args, { env, stdio: ["inherit", "pipe", "pipe"], detached: hasGroups });
+  const child = withWatchdog(() => spawn(program, args, { env, stdio: ["inherit", "pipe", "pipe"], detached: hasGroups }), { isGroupLeader: true });
   for (const stream of ["stdout", "stderr"] as const) child[stream].on("data", (bytes: Buffer) => hear(stream, bytes)).pipe(process[stream], { end: false });
   const signal = (name: NodeJS.Signals): void => {
     try {

@@ -214,6 +214,21 @@ describe("mockube run", () => {
     expect(await first.ask(`/get?http://${service?.clusterIP}/ready`)).toBe("ECONNRESET");
   });
 
+  it("stops the process and its children after kill -9", async () => {
+    await install("killed");
+    const server = createServer().listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const connection = once(server, "connection");
+    // a child that ignores SIGTERM and whose parent has exited; its connection closes when it dies
+    const child = `process.on("SIGTERM", () => {}); net.connect(${(server.address() as AddressInfo).port}, "127.0.0.1")`;
+    const command = run("deploy/killed", "--no-args", "--no-mounts", "--", "sh", "-c", '("$0" -e "$1" &); sleep 60', process.execPath, child);
+    const [socket] = await connection;
+    command.kill("SIGKILL");
+    await once(socket, "close");
+    server.close();
+    expect((await command.ended).code).toBe("SIGKILL");
+  });
+
   it("stops the process when the cluster stops", async () => {
     await install("last");
     const process = run("deploy/last", "--no-args", "--no-mounts", "--", "sh", "-c", "trap 'echo stopped; exit' TERM; echo waits; sleep 1000 & wait");
