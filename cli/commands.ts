@@ -1,6 +1,7 @@
 /** The commands in the order of the help. Each is loaded on demand, so that it does not wait for the others. */
 import type { Command } from "commander";
 import { CliError } from "./errors.js";
+import { warn } from "./print.js";
 
 type LoadCommand = () => Promise<Command>;
 
@@ -39,8 +40,22 @@ function refuseEmptyArguments(_top: Command, command: Command): void {
   }
 }
 
+/** The last value of a repeated option wins, which surprises those who know `kubectl apply -f a -f b`. Options that can be repeated have their own parser. */
+function warnOfIgnoredFiles(command: Command): Command {
+  for (const option of command.options) {
+    if (option.parseArg || !(option.flags.endsWith("<file>") || option.flags === "--from <dir>")) continue;
+    let earlier: string | undefined;
+    command.on(`option:${option.name()}`, (value: string) => {
+      if (earlier !== undefined && earlier !== value) warn(`${option.long} takes one path, so ${earlier} is ignored`);
+      earlier = value;
+    });
+  }
+  for (const subcommand of command.commands) warnOfIgnoredFiles(subcommand);
+  return command;
+}
+
 /** The command that the first word names, or all commands if it names none: the help and the error for a mistyped command list them. */
 export async function commandsFor(word = ""): Promise<readonly Command[]> {
   const asked = Object.hasOwn(COMMANDS, word) ? [COMMANDS[word]] : Object.values(COMMANDS);
-  return Promise.all(asked.map(async (load) => (await load()).hook("preAction", refuseEmptyArguments)));
+  return Promise.all(asked.map(async (load) => warnOfIgnoredFiles(await load()).hook("preAction", refuseEmptyArguments)));
 }

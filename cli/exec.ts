@@ -69,6 +69,7 @@ async function exec(words: string[], given: ClusterFlags & AuditFlags & DataFlag
       clock,
       from,
       audit: audit.settings,
+      onNotice: warn,
       requests: false,
       shortestStopMs: SHORTEST_STOP_MS,
     });

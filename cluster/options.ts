@@ -162,7 +162,7 @@ export interface ClusterOptions extends ServiceAccountOptions {
   onProgress?(step: string): void;
   /**
    * Called with one line if the state folder has changed since the cluster stopped: `store.db` was replaced by another one, or copied without its latest
-   * changes. Default: the log.
+   * changes. Also if `from` has no objects. Default: the log.
    */
   onNotice?(notice: string): void;
 }

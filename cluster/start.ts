@@ -45,6 +45,7 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
   const { log, environment, ranges } = settings;
   const brought = await readStartObjects(options.from);
   const onNotice = options.onNotice ?? ((notice: string) => log.warn({}, notice));
+  if (options.from !== undefined && brought.found.length === 0) onNotice(`${options.from} contains no objects, so nothing was imported`);
   const undo = createUndo();
   let upgrade: Upgrade | undefined;
   let cleanUp: (() => void) | undefined;

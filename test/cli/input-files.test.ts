@@ -2,12 +2,14 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { admissionSettings } from "../../cli/admission.js";
 import { auditLog } from "../../cli/audit.js";
+import { commandsFor } from "../../cli/commands.js";
 import { explain } from "../../cli/errors.js";
 import { readDescription } from "../../cli/load/description.js";
 import { clientAuthorities } from "../../cluster/clientca.js";
+import { startCluster } from "../../cluster/index.js";
 import { readNodePools } from "../../cluster/nodepools.js";
 import { tokenSettings } from "../../cluster/serviceaccounts.js";
 import { makeCertificates } from "../../server/auth/ca.js";
@@ -77,4 +79,30 @@ describe("PEM files in UTF-16, as PowerShell's > writes them", () => {
   it("--service-account-signing-key-file", async () => {
     await expect(tokenSettings({ serviceAccountSigningKeyFile: await utf16(ca.key) }, "")).resolves.toHaveProperty("keys");
   });
+});
+
+describe("an option for one file that is given twice", () => {
+  it.each([
+    ["up", "--from", ["mockube: --from takes one path, so a is ignored\n"]],
+    ["node add", "--node-pools", ["mockube: --node-pools takes one path, so a is ignored\n"]],
+    ["up", "--service-account-key-file", []],
+  ])("%s %s", async (words, flag, warnings) => {
+    const [name, subcommand] = words.split(" ");
+    const [command] = await commandsFor(name);
+    const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+    try {
+      (command.commands.find((one) => one.name() === subcommand) ?? command).parseOptions([flag, "a", flag, "b", flag, "b"]);
+      expect(write.mock.calls.flat()).toEqual(warnings);
+    } finally {
+      write.mockRestore();
+    }
+  });
+});
+
+it("a cluster gives a notice if the file of --from has no objects", async () => {
+  const from = await saved("# the export has failed\n");
+  const notices: string[] = [];
+  const cluster = await startCluster({ from, nodes: 1, onNotice: (notice) => notices.push(notice) });
+  await cluster.stop();
+  expect(notices).toEqual([`${from} contains no objects, so nothing was imported`]);
 });
