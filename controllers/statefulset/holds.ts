@@ -1,7 +1,7 @@
 /** What a StatefulSet does not do yet, and which rule prevents it. Pure. Only for statements: the controller does not act on it. */
 import type { Pod, StatefulSet } from "../runtime/api.js";
 import { isPodTerminal, isTerminating } from "../runtime/podutil.js";
-import { type Revision, revisionOf } from "./identity.js";
+import { ordinalOf, type Revision, revisionOf, startOrdinal } from "./identity.js";
 
 /** An existing replica, or one to create at a revision. */
 export type StatefulSetReplica = Pod | { readonly missing: number; readonly revision: Revision };
@@ -26,7 +26,7 @@ export interface HoldFacts {
   readonly set: StatefulSet;
   /** Name of the update revision. */
   readonly update: string;
-  /** By index. */
+  /** All existing replicas and the lowest missing ones, by ordinal. */
   readonly replicas: readonly StatefulSetReplica[];
   isUnavailable(replica: StatefulSetReplica): boolean;
 }
@@ -38,25 +38,29 @@ export const NO_HOLDS: readonly Hold[] = [];
 const partitionOf = (set: StatefulSet): number => set.spec.updateStrategy?.rollingUpdate?.partition ?? 0;
 const isOnDelete = (set: StatefulSet): boolean => set.spec.updateStrategy?.type === "OnDelete";
 
+const indexOf = (set: StatefulSet, replica: StatefulSetReplica): number => (isMissing(replica) ? replica.missing : ordinalOf(replica)) - startOrdinal(set);
+
+/** The pods that are not at the update revision, and not terminating. */
+const outdatedPods = ({ update, replicas }: HoldFacts): Pod[] =>
+  replicas.filter((replica): replica is Pod => !isMissing(replica) && revisionOf(replica) !== update && !isTerminating(replica));
+
 /** The highest pod below an index that the next update would replace. */
-function outdatedBelow({ set, update, replicas }: HoldFacts, below: number): Pod | undefined {
+function outdatedBelow(facts: HoldFacts, below = Number.POSITIVE_INFINITY): Pod | undefined {
+  const { set } = facts;
   if (isOnDelete(set)) return undefined;
-  for (let index = below - 1; index >= partitionOf(set); index--) {
-    const replica = replicas[index];
-    if (!isMissing(replica) && revisionOf(replica) !== update && !isTerminating(replica)) return replica;
-  }
-  return undefined;
+  const pod = outdatedPods(facts).findLast((one) => indexOf(set, one) < below);
+  return pod && indexOf(set, pod) >= partitionOf(set) ? pod : undefined;
 }
 
 /** An ordered set waits for `by`. `next`: the first pod to delete once all replicas are available. */
 export function heldByReplica(facts: HoldFacts, by: Pod, next: Pod | undefined): readonly Hold[] {
   const { replicas } = facts;
   const holds: Hold[] = [];
-  const at = replicas.indexOf(by);
+  const at = indexOf(facts.set, by);
   if (outdatedBelow(facts, at + 1) === by && !isPodTerminal(by)) holds.push({ held: "update", pod: by, rule: "OrderedReady", by });
-  const missing = replicas.find((replica, index) => index > at && isMissing(replica));
-  const outdated = outdatedBelow(facts, replicas.length);
-  if (missing && isMissing(missing)) holds.push({ held: "create", ordinal: missing.missing, rule: "OrderedReady", by });
+  const missing = replicas.find(isMissing);
+  const outdated = outdatedBelow(facts);
+  if (missing) holds.push({ held: "create", ordinal: missing.missing, rule: "OrderedReady", by });
   else if (next && !isTerminating(next)) holds.push({ held: "scale-in", pod: next, by });
   else if (outdated && outdated !== by) holds.push({ held: "update", pod: outdated, rule: "OrderedReady", by });
   return holds.length > 0 ? holds : [{ held: "rest", by: [by] }];
@@ -65,23 +69,18 @@ export function heldByReplica(facts: HoldFacts, by: Pod, next: Pod | undefined):
 /** An ordered set waits for `by` before it deletes `pod`; without `pod`, only an update waits, if there is one. */
 export function heldByCondemned(facts: HoldFacts, by: StatefulSetReplica, pod: Pod | undefined): readonly Hold[] {
   if (pod) return [{ held: "scale-in", pod, by }];
-  const outdated = outdatedBelow(facts, facts.replicas.length);
+  const outdated = outdatedBelow(facts);
   if (outdated) return [{ held: "update", pod: outdated, rule: "OrderedReady", by }];
   return isMissing(by) ? NO_HOLDS : [{ held: "rest", by: [by] }];
 }
 
 /** Only an update is left, and it waits for `by`; `condemned` are still terminating. */
 export function heldAtRest(facts: HoldFacts, by: StatefulSetReplica | undefined, condemned: readonly Pod[]): readonly Hold[] {
-  const { set, update, replicas } = facts;
+  const { set, replicas } = facts;
   const holds: Hold[] = [];
-  const waits = by && outdatedBelow(facts, replicas.indexOf(by));
+  const waits = by && outdatedBelow(facts, indexOf(set, by));
   if (waits) holds.push({ held: "update", pod: waits, rule: "RollingUpdate", by });
-  const kept: Pod[] = [];
-  const end = isOnDelete(set) ? replicas.length : Math.min(partitionOf(set), replicas.length);
-  for (let index = 0; index < end; index++) {
-    const replica = replicas[index];
-    if (!isMissing(replica) && !isTerminating(replica) && revisionOf(replica) !== update) kept.push(replica);
-  }
+  const kept = outdatedPods(facts).filter((pod) => isOnDelete(set) || indexOf(set, pod) < partitionOf(set));
   if (kept.length > 0) holds.push({ held: "update", pods: kept, rule: isOnDelete(set) ? "OnDelete" : "partition" });
   const unwell: Pod[] = [];
   for (const replica of replicas) {

@@ -73,6 +73,24 @@ export function replaceableAt(pod: Pod): number | undefined {
 
 const isRunningAndReady = (pod: Pod): boolean => pod.status?.phase === "Running" && isPodReady(pod);
 
+/** The most pods that one plan creates, like the burst of a ReplicaSet. Their creation triggers the next plan. */
+const MAX_CREATES = 500;
+
+const replicaAt = (input: PlanInput, members: ReadonlyMap<number, Pod>, ordinal: number): StatefulSetReplica =>
+  members.get(ordinal) ?? { missing: ordinal, revision: revisionFor(input, ordinal) };
+
+/** All existing replicas and the lowest missing ones, by ordinal. `spec.replicas` can be 2^31 - 1, so it must not size the list. */
+function listReplicas(input: PlanInput, members: ReadonlyMap<number, Pod>): StatefulSetReplica[] {
+  const replicas: StatefulSetReplica[] = [];
+  let next = startOrdinal(input.set);
+  for (let creates = 0; creates < MAX_CREATES && inRange(input.set, next); next++) {
+    replicas.push(replicaAt(input, members, next));
+    if (!members.has(next) && !hasStaleClaim(input, next)) creates++;
+  }
+  const higher = [...members].filter(([ordinal]) => ordinal >= next).sort(([a], [b]) => a - b);
+  return replicas.concat(higher.map(([, pod]) => pod));
+}
+
 export function plan(input: PlanInput): StatefulSetPlan {
   const { set, pods, now } = input;
   const minReadySeconds = set.spec.minReadySeconds ?? 0;
@@ -81,17 +99,14 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const phases: StatefulSetPhase[] = [];
   if (set.metadata.deletionTimestamp) return { phases, holds: NO_HOLDS, status };
 
-  const start = startOrdinal(set);
-  const replicas = Array.from<unknown, StatefulSetReplica>({ length: replicasOf(set) }, (_, index) => ({
-    missing: start + index,
-    revision: revisionFor(input, start + index),
-  }));
+  const members = new Map<number, Pod>();
   const condemned: Pod[] = [];
   for (const pod of pods) {
     const ordinal = ordinalOf(pod);
-    if (inRange(set, ordinal)) replicas[ordinal - start] = pod;
+    if (inRange(set, ordinal)) members.set(ordinal, pod);
     else if (ordinal >= 0) condemned.push(pod);
   }
+  const replicas = listReplicas(input, members);
   // The highest ordinal first.
   condemned.sort((a, b) => ordinalOf(b) - ordinalOf(a));
 
@@ -119,7 +134,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
   phases.push({ ordered, work: leaving.work });
   if (leaving.blocked) return planned(leaving.by ? heldByCondemned(facts, leaving.by, leaving.held) : NO_HOLDS);
 
-  const { outdated, by } = set.spec.updateStrategy?.type === "OnDelete" ? ALL_UPDATED : nextToUpdate(input, replicas, isUnavailable);
+  const { outdated, by } = set.spec.updateStrategy?.type === "OnDelete" ? ALL_UPDATED : nextToUpdate(input, members, isUnavailable);
   if (outdated) phases.push({ ordered: true, work: [[{ do: "delete", pod: outdated, why: "update" }]] });
   if (stale === NO_HOLDS && !firstUnavailable && status.updatedReplicas === pods.length) return planned(NO_HOLDS);
   return planned([...stale, ...heldAtRest(facts, by, condemned)]);
@@ -224,10 +239,11 @@ interface NextUpdate {
 const ALL_UPDATED: NextUpdate = {};
 
 /** The highest replica above the partition that is not at the update revision, unless a higher one is not available yet. */
-function nextToUpdate(input: PlanInput, replicas: readonly StatefulSetReplica[], isUnavailable: (replica: StatefulSetReplica) => boolean): NextUpdate {
-  const partition = input.set.spec.updateStrategy?.rollingUpdate?.partition ?? 0;
-  for (let index = replicas.length - 1; index >= partition; index--) {
-    const replica = replicas[index];
+function nextToUpdate(input: PlanInput, members: ReadonlyMap<number, Pod>, isUnavailable: (replica: StatefulSetReplica) => boolean): NextUpdate {
+  const { set } = input;
+  const partition = set.spec.updateStrategy?.rollingUpdate?.partition ?? 0;
+  for (let index = replicasOf(set) - 1; index >= partition; index--) {
+    const replica = replicaAt(input, members, startOrdinal(set) + index);
     if (!isMissing(replica) && revisionOf(replica) !== input.update.name && !isTerminating(replica)) return { outdated: replica };
     if (isUnavailable(replica)) return { by: replica };
   }

@@ -237,6 +237,28 @@ describe("statefulset: plan, claims", () => {
   });
 });
 
+describe("statefulset: a huge number of replicas", () => {
+  const replicas = 2 ** 31 - 1;
+  const creates = (p: StatefulSetPlan) => p.phases.flatMap((phase) => phase.work.flat()).flatMap((step) => (step.do === "create" ? step.ordinal : []));
+
+  it("creates the next pod of an ordered set", () => {
+    expect(words(run({ spec: { replicas }, pods: ["0:ready", "2:ready"] }))).toBe("create 1@new");
+    expect(words(run({ spec: { replicas, ordinals: { start: 2e9 } }, pods: ["0:ready"] }))).toBe("create 2000000000@new");
+  });
+
+  it("creates the lowest 500 missing pods of a parallel set, and still replaces a failed pod above them", () => {
+    const planned = run({ spec: { replicas, ordinals: { start: 10 }, ...parallel }, pods: ["11:ready", "2000000000:failed"] });
+    expect(creates(planned)).toEqual([10, ...Array.from({ length: 499 }, (_, i) => 12 + i)]);
+    expect(words(planned)).toMatch(/, delete 2000000000 \(finished\)$/);
+  });
+
+  it("updates no pod while a higher one is missing, even beyond those that it creates", () => {
+    const planned = run({ spec: { replicas, ...parallel }, pods: ["9000:ready@old"] });
+    expect(words(planned)).not.toContain("delete");
+    expect(planned.holds).toMatchObject([{ held: "update", rule: "RollingUpdate", by: { missing: replicas - 1 } }]);
+  });
+});
+
 describe("statefulset: status", () => {
   it("counts a terminating pod as a replica of no revision", () => {
     expect(run({ pods: ["0:ready@old", "1:terminating@old", "2:pending"] }).status).toEqual({
