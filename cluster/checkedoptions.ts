@@ -116,6 +116,8 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
     is: "an object of programs by the names of images: functions, or objects with a function `fetch`",
     fits: (value) => isObject(value) && Object.values(value as object).every((one) => typeof one === "function" || (isObject(one) && has("fetch")(one))),
   },
+  maxPods: { is: "a whole number", fits: isWhole },
+  programMemory: { is: "a number of bytes", fits: isWhole },
   shortestStopMs: { is: "a number of milliseconds", fits: (value) => Number(value) >= 0, ran: nothing },
   from: { is: "the path of a file or folder", fits: isText },
   kubeconfig: { ...file, ran: (value) => !value, asNone: true },

@@ -33,6 +33,7 @@ import { type ClusterFaults, createFaults } from "./faults.js";
 import { faultyClient } from "./faultyclient.js";
 import { createOffspring, type Offspring } from "./fork/offspring.js";
 import type { EtcdPort } from "./etcd/port.js";
+import { isHeapLow } from "./heap.js";
 import type { IngressPorts } from "./ingress/index.js";
 import { refusedPorts } from "./listening.js";
 import { reader } from "./metrics.js";
@@ -134,6 +135,9 @@ const PROXY_SEED = 0x70726f;
 /** The same for faults with a probability. */
 const FAULT_SEED = 0x666c74;
 
+/** A third more than the 150,000 pods that Kubernetes supports. */
+const DEFAULT_MAX_PODS = 200_000;
+
 /** The user and the field manager of the API server's own client. */
 const [SELF, AGENT] = ["system:apiserver", "kube-apiserver"];
 
@@ -202,6 +206,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
     kubernetesVersion: common.release.version,
     authorization: options.authorization,
     admission: options.admission,
+    podLimit: { maxPods: options.maxPods ?? DEFAULT_MAX_PODS, isHeapLow },
     webhooks: { programs: common.programs, strict: options.webhooks === "strict", isClosed: options.outside === false, pods: () => pods?.serving },
     replica: replicaScript(),
     usage: runs("kubelet") ? usage : undefined,
@@ -260,6 +265,7 @@ export function createControlPlane(common: ClusterIdentity, own: ControlPlaneSta
         pace: options.pace ?? "instant",
         images: options.images ?? "known",
         programs: options.programs,
+        programMemory: options.programMemory,
         shortestStopMs: options.shortestStopMs ?? 0,
       });
   undo.add(() => pods?.stop());

@@ -84,6 +84,10 @@ export interface ClusterOptions extends ServiceAccountOptions {
   readonly images?: Images;
   /** Your own programs, by the names of their images: `{ "example.com/shop": { fetch: () => new Response("hello") } }`. They run in this process. */
   readonly programs?: Programs;
+  /** The API server refuses to create more pods than this; default 200,000. It refuses earlier when the heap is nearly full. */
+  readonly maxPods?: number;
+  /** How many bytes the programs in all containers may buffer together before the largest is OOMKilled; default: an eighth of the heap. */
+  readonly programMemory?: number;
   /**
    * The shortest graceful stop of a pod in milliseconds, also at pace instant; default 0. The command line sets 250, because `kubectl delete` misses a pod that
    * is replaced at once by one with the same name. A finished Job with a TTL stays as long, so that Helm sees its success.

@@ -26,6 +26,7 @@ import type { KubeletServer, KubeletServerOptions } from "./kubeletserver.js";
 import { createNetwork, type InnerDoor } from "./network.js";
 import { createNodeServers } from "./nodeservers.js";
 import { podNames } from "./podnames.js";
+import { DEFAULT_PROGRAM_MEMORY } from "./heap.js";
 
 interface ClusterPodsOptions extends Omit<KubeletOptions, "inside"> {
   readonly clock: Clock;
@@ -50,6 +51,8 @@ interface ClusterPodsOptions extends Omit<KubeletOptions, "inside"> {
   hasTokens?(pod: Pod, wake: () => void): boolean;
   /** Images that run the user's own programs. */
   readonly programs?: Programs;
+  /** See `ClusterOptions.programMemory`. */
+  readonly programMemory?: number;
   /** Resolves when the kubelets have started, and the pod with this uid has what its programs need. */
   awake(uid: string): Promise<void>;
   /** Resolves when the kubelets have started and the cluster is idle, apart from components that wait for this themselves. */
@@ -127,6 +130,7 @@ export function createPods({
   api,
   access,
   programs,
+  programMemory = DEFAULT_PROGRAM_MEMORY,
   usage,
   isElsewhere = () => false,
   ...options
@@ -153,6 +157,7 @@ export function createPods({
     serveNames: podNames(dns),
     work: activity,
     programs,
+    memory: programMemory,
   });
   const logs = keptLogs(createLogs({ folder: path.join(folder, "logs"), now: () => clock.now() }), isElsewhere);
   // most programs wait for a client, and get their tokens with it

@@ -176,6 +176,8 @@ export interface ContainerCommand extends Execution {
 export interface RunningContainer {
   /** The exit code of its program. */
   readonly exited: Promise<number>;
+  /** The OOM killer has ended it. */
+  readonly isOomKilled: boolean;
   /** Resolves as soon as all its programs wait or have ended. */
   rest(): Promise<void>;
   /** Whether its program handles the signal; otherwise it goes on. TERM stands for the image's own stop signal. */

@@ -56,6 +56,13 @@ export class MountError extends SystemError {
   }
 }
 
+/** A program needs a single value that is larger than mockube allows. If it is not caught, the OOM killer ends the container. */
+export class OutOfMemory extends Error {
+  constructor() {
+    super("out of memory");
+  }
+}
+
 /** Thrown through a program whose process has ended. Code that catches it must throw it again. */
 export class ProcessEnded extends Error {
   constructor() {

@@ -47,6 +47,11 @@ export interface Process {
   after(ms: number, run: () => void): () => void;
   /** Lets other work run. Await it in every long loop that does not read, write or sleep. */
   turn(): Promise<void> | undefined;
+  /**
+   * Declares that the process now holds this many more bytes, or fewer if negative. Call it for all data that grows with the input. Beyond the container's limit,
+   * or the memory of all containers, the OOM killer strikes, and the call may throw `ProcessEnded`.
+   */
+  allocate(bytes: number): void;
   /** Waits for something outside the container. */
   until<T>(promise: Promise<T>): Promise<T>;
   /** Sets the action for a signal. The default ends the process, except for a container's first process, which ignores the signal. */

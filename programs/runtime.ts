@@ -2,12 +2,14 @@
 import type { Containers } from "./container.js";
 import { Disks } from "./files/disk.js";
 import { folderVolume } from "./files/mounts.js";
+import { FileQuota } from "./files/quota.js";
 import { imageOf as ourImageOf } from "./images/index.js";
 import { type Image, wordsOf } from "./images/image.js";
 import { laptopImage } from "./images/laptop.js";
 import { readNature } from "./images/nature.js";
 import { lacksProgram } from "./images/present.js";
 import type { KernelOptions, Time } from "./kernel/kernel.js";
+import { MemoryPool } from "./kernel/memory.js";
 import { SharedNumbers } from "./kernel/numbers.js";
 import { ProgramTurns } from "./kernel/turns.js";
 import { Wires, type WiresOptions } from "./kernel/wires.js";
@@ -30,20 +32,38 @@ export interface ContainersOptions extends WiresOptions {
   readonly serveNames?: NetworkStack["serveNames"];
   /** Called when a container's programs begin to work, and when all of them wait. */
   readonly work?: KernelOptions["work"];
+  /** How many bytes the programs of all containers may buffer together; unlimited when absent. */
+  readonly memory?: number;
   /** The user's own programs. */
   readonly programs?: Programs;
   /** All containers are machines of learners, with these commands. */
   readonly laptop?: Readonly<Record<string, Program>>;
 }
 
+/** The contents of files are outside the heap, so they get more than `memory`, and at least what one container can write. */
+const MIN_FILE_BYTES = 320 * 1024 * 1024;
+/** The heap that a file in memory needs, apart from its content. */
+const ENTRY_BYTES = 512;
+
 const nobody: KernelOptions["work"] = { begin() {}, end() {} };
 
 /** Makes the one runtime for all containers of a cluster. */
-export function createContainers({ time, state, ask, serveNames, work = nobody, programs, laptop, ...network }: ContainersOptions): Containers {
+export function createContainers({
+  time,
+  state,
+  ask,
+  serveNames,
+  work = nobody,
+  programs,
+  laptop,
+  memory = Number.POSITIVE_INFINITY,
+  ...network
+}: ContainersOptions): Containers {
   const wires = new Wires(network);
-  const turns = new ProgramTurns();
+  const shared = { time, turns: new ProgramTurns(), memory: new MemoryPool(memory), killsSingleProcess: laptop !== undefined };
   let disks = new Disks(state, () => time.now());
   let numbers = new SharedNumbers(() => time.now());
+  const quota = new FileQuota({ bytes: Math.max(MIN_FILE_BYTES, 4 * memory), entries: memory / ENTRY_BYTES });
   const own = programs && ownImages(programs);
   const machine = laptop && laptopImage(laptop);
   const imageOf = (name: string): Image => machine ?? own?.(name) ?? ourImageOf(name);
@@ -65,7 +85,7 @@ export function createContainers({ time, state, ask, serveNames, work = nobody, 
     start(config) {
       const { address, ports } = config;
       const own = { ...wires.at(address, (message) => ask(message, address), ports), ...(serveNames ? { serveNames } : {}) };
-      return startContainer(config, imageOf, { time, turns, work: patient(work), network: own }, disks, numbers);
+      return startContainer(config, imageOf, { ...shared, work: patient(work), network: own }, { disks, quota }, numbers);
     },
     used: (folder) => disks.used(folder),
     create: (source) => void folderVolume(source, disks),

@@ -31,6 +31,7 @@ import { type AdmissionSettings, pluginsIn, selectPlugins } from "./pipeline/adm
 import { mutatingWebhooks } from "./pipeline/admission/webhooks/mutating.js";
 import { validatingWebhooks } from "./pipeline/admission/webhooks/validating.js";
 import { type ExpiryClock, startEventExpiry } from "./pipeline/expiry.js";
+import { type PodLimit, podLimitCheck } from "./pipeline/pod-limit.js";
 import { resourceHooks } from "./pipeline/resources/index.js";
 import type { ServiceRanges } from "./pipeline/resources/services.js";
 import type { Services } from "./pipeline/types.js";
@@ -57,6 +58,8 @@ interface ApiServerOptions {
   readonly authorization?: "RBAC" | "AlwaysAllow";
   readonly ranges?: ServiceRanges;
   readonly admission?: AdmissionSettings;
+  /** Default: no limit. */
+  readonly podLimit?: PodLimit;
   /** Whether controllers run with this server; default: yes. */
   readonly controllers?: boolean;
   /** Cluster roles that other parts add to a new cluster, so that aggregated roles contain their rules from the beginning. */
@@ -113,6 +116,7 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
   const services: Services = {
     store,
     late: options.late,
+    checkCapacity: options.podLimit && podLimitCheck(store, options.podLimit),
     kinds,
     admission: chainOf(selectPlugins(pluginsIn(kinds.release, pluginsWith(configured, options.admission)), options.admission), admissionCounts),
     resources: resourceHooks({ ranges: options.ranges, controllers, tokens: options.tokens, usage: options.usage }),

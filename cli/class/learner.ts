@@ -44,6 +44,9 @@ interface LearnerSeat {
   link(token: string): string | undefined;
 }
 
+/** All learners share one heap, and all of them may make the same mistake at once. */
+const LEARNER_LIMITS = { maxPods: 1000, programMemory: 32 * 1024 * 1024 };
+
 const CONFIG_MAPS = { group: "", version: "v1", resource: "configmaps" };
 
 export async function startLearner(seat: LearnerSeat): Promise<Learner> {
@@ -54,6 +57,7 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
     // a learner is administrator of the cluster but no user of this machine, so its network and files stay out of reach
     outside: false,
     environment: "kind",
+    ...LEARNER_LIMITS,
     shortestStopMs: SHORTEST_STOP_MS,
     requests: false,
     page: () => link(token),

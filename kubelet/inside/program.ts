@@ -13,7 +13,7 @@ const LOG_BYTES = 2048;
 /** What programs need from the runner. */
 export interface Keeper extends InsideOptions, Pick<RuntimeHelper, "recipeOf"> {
   /** The program has ended by itself. */
-  ended(runtime: PodRuntime, c: ContainerRuntime, exitCode: number): void;
+  ended(runtime: PodRuntime, c: ContainerRuntime, exitCode: number, reason: string | undefined): void;
 }
 
 interface ProgramStart {
@@ -109,7 +109,7 @@ export class ContainerProgram {
     void this.container.exited.then((code) => {
       if (this.isOver) return;
       this.isOver = true;
-      keeper.ended(runtime, c, code);
+      keeper.ended(runtime, c, code, this.container?.isOomKilled ? "OOMKilled" : undefined);
     });
     return this.container;
   }

@@ -66,10 +66,10 @@ export function createRunner(options: RunnerOptions): Runner {
     containers,
     logs,
     recipeOf: world.recipeOf,
-    ended(runtime, c, exitCode) {
+    ended(runtime, c, exitCode, reason) {
       if (find(runtime.uid) !== runtime || c.state.kind !== "running" || c.course?.outlives) return;
       const { isDeaf: _, ...course } = c.course ?? { stopCode: exitCode };
-      c.course = { ...course, run: { exitCode, seconds: Math.max(0, clock.now() - Date.parse(c.state.startedAt)) / 1000 }, stopCode: exitCode };
+      c.course = { ...course, run: { exitCode, reason, seconds: Math.max(0, clock.now() - Date.parse(c.state.startedAt)) / 1000 }, stopCode: exitCode };
       moved(runtime);
     },
   };

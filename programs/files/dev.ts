@@ -2,6 +2,7 @@ import { SystemError } from "../errors.js";
 import { type DeviceEntry, folder, link } from "./layer.js";
 import { memoryVolume } from "./memory.js";
 import type { ContainerVolume } from "./node.js";
+import type { FileQuota } from "./quota.js";
 
 /** Most bytes that an endless device returns at once. */
 const MOST = 1024 * 1024;
@@ -33,4 +34,4 @@ const DEVICES = folder({
 });
 
 /** `/dev`, as container runtimes make it. */
-export const devVolume = (now: () => number): ContainerVolume => memoryVolume({ layer: DEVICES, size: SIZE, now });
+export const devVolume = (now: () => number, quota?: FileQuota): ContainerVolume => memoryVolume({ layer: DEVICES, size: SIZE, quota, now });

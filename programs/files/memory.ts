@@ -1,25 +1,16 @@
-import { SystemError } from "../errors.js";
 import type { Stat } from "./files.js";
 import { type DeviceEntry, type LayerEntry, type FileEntry, type FolderEntry, folder } from "./layer.js";
 import type { FileNode, FolderNode, LinkNode, OpenNode, FileOwner, ContainerVolume } from "./node.js";
+import { FileQuota } from "./quota.js";
 
 /** One count for all file systems in memory, so that a number always means the same file. */
 let inodes = 0;
 export const newInode = (): number => ++inodes;
 
 /** What the nodes of one file system share. */
-class Space {
-  used = 0;
-
-  constructor(
-    readonly size: number,
-    readonly now: () => number,
-  ) {}
-
-  take(bytes: number): void {
-    if (bytes > 0 && this.used + bytes > this.size) throw new SystemError("ENOSPC");
-    this.used += bytes;
-  }
+interface Space {
+  readonly quota: FileQuota;
+  now(): number;
 }
 
 abstract class MemoryNode {
@@ -116,13 +107,13 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
   /** Frees its space when it has no name and no process has it open. */
   free(): void {
     if (!this.isOwn || this.links > 0 || this.opened > 0) return;
-    this.space.take(-this.size);
+    this.space.quota.take(-this.size);
     this.size = 0;
   }
 
   /** Copies the file if it is the image's, and makes it at least this long. */
   private reach(size: number): void {
-    this.space.take(size - (this.isOwn ? this.size : 0));
+    this.space.quota.take(size - (this.isOwn ? this.size : 0));
     const isMuchLess = size < this.bytes.length / 4;
     if (!this.isOwn || size > this.bytes.length || isMuchLess) {
       const grown = new Uint8Array(size > this.size ? Math.max(size, Math.min(2 * this.size, this.size + 0x100_0000)) : size);
@@ -210,7 +201,7 @@ class MemoryFolder extends MemoryNode implements FolderNode {
 
   child(name: string): MemoryEntry | undefined {
     if (this.own.has(name)) return this.own.get(name);
-    if (!Object.hasOwn(this.below, name)) return undefined;
+    if (!this.isInLayer(name)) return undefined;
     const node = madeOf(this.below[name], this.space);
     this.own.set(name, node);
     return node;
@@ -243,15 +234,13 @@ class MemoryFolder extends MemoryNode implements FolderNode {
 
   join(name: string, file: FileNode): void {
     const node = file as MemoryFile;
-    node.links++;
-    this.put(name, node);
+    this.put(name, node).links++;
   }
 
   drop(name: string): void {
     const node = this.child(name);
     if (node && --node.links === 0 && node instanceof MemoryFile) node.free();
-    this.own.set(name, undefined);
-    this.touch();
+    this.remove(name);
   }
 
   move(name: string, to: FolderNode, newName: string): void {
@@ -260,11 +249,21 @@ class MemoryFolder extends MemoryNode implements FolderNode {
     if (!node || node === target.child(newName)) return;
     if (target.child(newName)) target.drop(newName);
     target.put(newName, node);
-    this.own.set(name, undefined);
+    this.remove(name);
+  }
+
+  private isInLayer(name: string): boolean {
+    return Object.hasOwn(this.below, name);
+  }
+
+  private remove(name: string): void {
+    if (this.isInLayer(name)) this.own.set(name, undefined);
+    else if (this.own.delete(name)) this.space.quota.take(0, -1);
     this.touch();
   }
 
   private put<T extends MemoryEntry>(name: string, node: T): T {
+    if (!this.isInLayer(name) && !this.own.has(name)) this.space.quota.take(0, 1);
     this.own.set(name, node);
     this.touch();
     return node;
@@ -283,6 +282,8 @@ interface MemoryOptions {
   readonly layer?: FolderEntry;
   /** How many bytes can be written. */
   readonly size: number;
+  /** The quota that it shares with other file systems. */
+  readonly quota?: FileQuota;
   readonly device?: string;
   readonly type?: string;
   now(): number;
@@ -291,10 +292,11 @@ interface MemoryOptions {
 export function memoryVolume({
   layer = folder({}),
   size,
+  quota,
   device = "tmpfs",
   type = "tmpfs",
   now,
 }: MemoryOptions): ContainerVolume & { readonly root: FolderNode } {
-  const space = new Space(size, now);
-  return { root: madeOf(layer, space) as MemoryFolder, device, type, space: () => ({ size, used: space.used }) };
+  const space = { quota: new FileQuota({ bytes: size }, quota), now };
+  return { root: madeOf(layer, space) as MemoryFolder, device, type, space: () => ({ size, used: space.quota.bytes }) };
 }

@@ -6,6 +6,7 @@ import type { Child, ContainerMachine, NetworkStack, ProcessInfo, ProcessStart }
 import { ContainerConnections } from "./connections.js";
 import type { Descriptor } from "./descriptor.js";
 import { type Executable, find } from "./find.js";
+import type { MemoryPool } from "./memory.js";
 import type { Signal } from "./signals.js";
 import { Task } from "./task.js";
 import { PidAllocator } from "./numbers.js";
@@ -24,6 +25,12 @@ export interface KernelOptions {
   readonly network: NetworkStack;
   readonly time: Time;
   readonly turns: ProgramTurns;
+  /** The memory of all containers; unlimited when absent. */
+  readonly memory?: MemoryPool;
+  /** The container's own limit, in bytes. */
+  memoryLimit?(): number | undefined;
+  /** The OOM killer ends only one process, as on an ordinary machine. */
+  readonly killsSingleProcess?: boolean;
   /** The process numbers that the container shares; its own when absent. */
   readonly numbers?: PidAllocator | undefined;
   /** No program gets more rights than the process that starts it. */
@@ -44,6 +51,11 @@ export interface Boot {
 
 /** More processes than a container needs: this stops scripts that start themselves. */
 const MOST_PROCESSES = 1000;
+/** The heap that a process needs. A container's first processes are free: they are part of what a pod costs. */
+const PROCESS_BYTES = 32 * 1024;
+const FREE_PROCESSES = 16;
+/** Below this usage the memory limit is not checked. */
+const NEGLIGIBLE_BYTES = 1024 * 1024;
 
 /** The processes of one container. The others end with the first. */
 export class Kernel implements ContainerMachine {
@@ -51,6 +63,9 @@ export class Kernel implements ContainerMachine {
   private readonly numbers: PidAllocator;
   /** The root folder of the container's own files. */
   root: FolderNode | undefined;
+  isOomKilled = false;
+  /** The bytes that all processes have declared. */
+  private allocated = 0;
   private firstPid: number | undefined;
   private atWork = 0;
   private resting: (() => void)[] = [];
@@ -136,7 +151,33 @@ export class Kernel implements ContainerMachine {
       ignored: parent?.ignored(),
     });
     this.tasks.set(pid, task);
+    this.allocate(0);
     return task;
+  }
+
+  /** Adds to the container's memory, and enforces the limits. */
+  allocate(bytes: number): void {
+    const used = this.account(bytes);
+    if (bytes >= 0 && used > NEGLIGIBLE_BYTES && used > (this.options.memoryLimit?.() ?? used)) this.oomKill();
+  }
+
+  private account(bytes: number): number {
+    this.allocated += bytes;
+    const used = this.allocated + Math.max(0, this.tasks.size - FREE_PROCESSES) * PROCESS_BYTES;
+    this.options.memory?.update(this, used);
+    return used;
+  }
+
+  /** Ends all processes, including those of `kubectl exec`, because the kubelet sets `memory.oom.group`. `culprit`: by default the largest process. */
+  oomKill(culprit?: Task): void {
+    if (this.options.killsSingleProcess) {
+      const task = culprit ?? [...this.tasks.values()].reduce((a, b) => (b.memory >= a.memory ? b : a));
+      task.endedBy = "KILL";
+      task.end(137);
+    } else {
+      this.isOomKilled = true;
+      this.kill();
+    }
   }
 
   processes(): readonly ProcessInfo[] {
@@ -207,6 +248,7 @@ export class Kernel implements ContainerMachine {
   /** A process has ended: the first process takes over its children, or they end with it. */
   forget(task: Task): void {
     this.tasks.delete(task.pid);
+    this.account(-task.memory);
     if (task.pid === this.first) this.kill();
     else for (const other of this.tasks.values()) if (other.parent === task.pid) other.parent = this.first;
     if (this.tasks.size === 0) this.numbers.kernels.delete(this);

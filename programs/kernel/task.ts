@@ -1,4 +1,4 @@
-import { ProcessEnded, SystemError } from "../errors.js";
+import { OutOfMemory, ProcessEnded, SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { Child, ProgramInput, ContainerMachine, ProgramOutput, Process, Program, ProcessStart } from "../program.js";
 import type { Descriptor } from "./descriptor.js";
@@ -27,6 +27,8 @@ export class Task implements Process, Child {
   readonly startedAt: number;
   readonly exited: Promise<number>;
   endedBy: Signal | undefined;
+  /** The bytes that the program has declared. */
+  memory = 0;
   private exit!: (code: number) => void;
   private isOver = false;
   private isAtWork = true;
@@ -84,6 +86,14 @@ export class Task implements Process, Child {
   turn(): Promise<void> | undefined {
     if (this.isOver) throw new ProcessEnded();
     return this.kernel.turns.next()?.then(() => this.check());
+  }
+
+  allocate(bytes: number): void {
+    if (!this.isOver) {
+      this.memory += bytes;
+      this.kernel.allocate(bytes);
+    }
+    if (bytes > 0) this.check();
   }
 
   until<T>(promise: Promise<T>): Promise<T> {
@@ -172,6 +182,7 @@ export class Task implements Process, Child {
   /** An error that the program did not catch ends the process. */
   async fail(error: unknown): Promise<void> {
     if (this.isOver) return;
+    if (error instanceof OutOfMemory) return this.kernel.oomKill(this);
     const text = error instanceof Error ? error.message : String(error);
     await this.stderr
       .write(this.kernel.isTracing ? `${(error as Error | undefined)?.stack ?? `Uncaught ${text}`}\n` : `${this.args[0]}: ${text}\n`)

@@ -9,6 +9,7 @@ import { memoryVolume } from "../files/memory.js";
 import { mountsOf } from "../files/mounts.js";
 import { DISK, type FolderNode, type ContainerVolume } from "../files/node.js";
 import { procVolume, sysVolume } from "../files/proc.js";
+import type { FileQuota } from "../files/quota.js";
 import { FileTree } from "../files/tree.js";
 import { FileTreeView } from "../files/view.js";
 import type { Kernel } from "../kernel/kernel.js";
@@ -34,16 +35,22 @@ function lastWords(now: () => number): ContainerVolume {
 const withTools = ({ gpus }: ContainerConfig, layer: FolderEntry): FolderEntry =>
   gpus?.length ? merged(layer, nested("usr/bin", folder({ "nvidia-smi": executable(createNvidiaSmi(gpus)) }))) : layer;
 
+export interface ContainerStorage {
+  readonly disks: Disks;
+  /** For the files that are in memory. */
+  readonly quota: FileQuota;
+}
+
 /** The container's files for root. Errors: those of `mountsOf`. */
-export function rootOf(config: ContainerConfig, layerOf: (image: string) => FolderEntry, kernel: Kernel, disks: Disks): ProcessFiles {
+export function rootOf(config: ContainerConfig, layerOf: (image: string) => FolderEntry, kernel: Kernel, { disks, quota }: ContainerStorage): ProcessFiles {
   const now = (): number => kernel.now();
-  const root = memoryVolume({ layer: withTools(config, layerOf(config.image)), size: ROOM, device: "overlay", type: "overlay", now });
+  const root = memoryVolume({ layer: withTools(config, layerOf(config.image)), size: ROOM, quota, device: "overlay", type: "overlay", now });
   kernel.root = root.root as FolderNode;
   const { isPrivileged, isFiltered, isBound, limits, startedAt } = config;
   const rights = { isPrivileged, isFiltered, isBound };
   const facts = { ...rights, machine: kernel, now, startedAt, limits, settings: new Map(config.sysctls), mounts: () => tree.infos() };
   const system = [
-    { path: "/dev", volume: devVolume(now) },
+    { path: "/dev", volume: devVolume(now, quota) },
     { path: "/proc", volume: procVolume(facts) },
     { path: "/sys", volume: sysVolume(facts), readOnly: true },
     { path: "/sys/fs/cgroup", volume: cgroupVolume(facts), readOnly: true },

@@ -37,6 +37,10 @@ export class KernelContainer implements RunningContainer {
     return this.parts.task.exited;
   }
 
+  get isOomKilled(): boolean {
+    return this.parts.kernel.isOomKilled;
+  }
+
   rest(): Promise<void> {
     return this.parts.kernel.rest();
   }

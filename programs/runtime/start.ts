@@ -1,7 +1,7 @@
 import type { RunningContainer, ContainerConfig } from "../container.js";
 import { SystemError } from "../errors.js";
 import { capabilitiesOf } from "../files/capabilities.js";
-import type { Disks } from "../files/disk.js";
+import { FileQuota } from "../files/quota.js";
 import { type Image, wordsOf } from "../images/image.js";
 import { readNature } from "../images/nature.js";
 import { lacksProgram } from "../images/present.js";
@@ -17,7 +17,7 @@ import { ContainerClock } from "./clock.js";
 import { ContainerInput } from "./input.js";
 import { ContainerOutput } from "./output.js";
 import { textIn } from "./mounted.js";
-import { rootOf } from "./root.js";
+import { type ContainerStorage, rootOf } from "./root.js";
 import { KernelContainer } from "./running.js";
 import { joined, lead, onTerminal } from "./wiring.js";
 
@@ -35,7 +35,7 @@ export function startContainer(
   config: ContainerConfig,
   imageOf: (name: string) => Image,
   outside: Omit<KernelOptions, "hostname">,
-  disks: Disks,
+  storage: ContainerStorage,
   numbers: SharedNumbers,
 ): RunningContainer {
   const image = imageOf(config.image);
@@ -46,11 +46,14 @@ export function startContainer(
     ...(image.main ? { isTracing: true, network: guarded(outside.network, (error) => kernel.fail(error)) } : {}),
     hostname: config.hostname,
     isBound: config.isBound,
+    memoryLimit: () => config.limits?.().memory,
     capabilities: capabilitiesOf(config.isPrivileged, config.capabilities),
     numbers: config.processes && numbers.of(config.processes),
     time: clock,
   });
-  const root = rootOf(config, (name) => imageOf(name).layer, kernel, disks);
+  // it joins the shared quota only when the program has started, so that a failed start leaves nothing in it
+  const quota = new FileQuota({});
+  const root = rootOf(config, (name) => imageOf(name).layer, kernel, { ...storage, quota });
   const { user, home } = accountOf(config, image.uid ?? 0, root);
   const folder = config.workingDir || image.workingDir || "/";
   if (!config.isRootReadOnly) makeFolders(root, folder);
@@ -83,6 +86,8 @@ export function startContainer(
     if (isMissing || image.isWhole || !(error instanceof SystemError) || error.code !== "ENOENT") throw error;
     task = start(stranger);
   }
+  quota.attach(storage.quota);
+  void task.exited.then(() => quota.detach());
   lead(wiring, task.pid);
   void kernel.rest().then(() => clock.arrive());
   return new KernelContainer({ kernel, task, boot, root, stdout, stderr, input, isOnce, terminal: wiring.terminal, stopSignal: image.stopSignal });

@@ -6,6 +6,7 @@ import type { Process, ProgramInput, ProgramOutput } from "../program.js";
 import { complain } from "./complain.js";
 import { groupsOf, toWord } from "./text/bytes.js";
 import { isGnu } from "./users.js";
+import { Allocation } from "./memory.js";
 
 /** Closes a stream that no other process holds. Otherwise it stays open until its process ends. */
 function letGo(stream: Descriptor): void {
@@ -89,7 +90,7 @@ export async function* take(input: ProgramInput, length: number, early = (): voi
 }
 
 /** The next line with its newline, or what comes before the end; undefined at the end. It is cut when it is longer than `longest`. */
-export async function takeLine(input: ProgramInput, longest = Number.POSITIVE_INFINITY): Promise<Buffer | undefined> {
+export async function takeLine(input: ProgramInput, longest: number): Promise<Buffer | undefined> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
@@ -102,6 +103,17 @@ export async function takeLine(input: ProgramInput, longest = Number.POSITIVE_IN
   return size === 0 ? undefined : Buffer.concat(chunks);
 }
 
+/** The same for a line of any length, which counts as memory of the process while it is read. */
+export async function readLine(process: Process, input: ProgramInput): Promise<Buffer | undefined> {
+  const memory = new Allocation(process);
+  const read = async (): Promise<Uint8Array | undefined> => {
+    const bytes = await input.read();
+    memory.grow(bytes?.length ?? 0);
+    return bytes;
+  };
+  return takeLine({ read, unread: (bytes) => input.unread(bytes) }, Number.POSITIVE_INFINITY).finally(() => memory.free());
+}
+
 /** The reverse: an input from pieces. */
 export function inputFromChunks(chunks: AsyncGenerator<Uint8Array, void>): ProgramInput {
   const back: Uint8Array[] = [];
@@ -112,15 +124,23 @@ export function inputFromChunks(chunks: AsyncGenerator<Uint8Array, void>): Progr
 }
 
 /** Lines without newlines. */
-export async function* linesOf(input: ProgramInput): AsyncGenerator<{ readonly line: string }> {
-  for await (const { lines } of groupsOf(input)) for (const line of lines) yield { line: toWord(line) };
+export async function* linesOf(process: Process, input: ProgramInput): AsyncGenerator<{ readonly line: string }> {
+  for await (const { lines } of groupsOf(process, input)) for (const line of lines) yield { line: toWord(line) };
 }
 
-/** The whole input. */
-export async function allOf(input: ProgramInput): Promise<Buffer> {
+/** The whole input, which counts as memory of the process while it is read. */
+export async function allOf(process: Process, input: ProgramInput): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
-  for (let bytes = await input.read(); bytes; bytes = await input.read()) chunks.push(bytes);
-  return Buffer.concat(chunks);
+  const memory = new Allocation(process);
+  try {
+    for await (const bytes of chunksOf(input)) {
+      memory.grow(bytes.length);
+      chunks.push(bytes);
+    }
+    return Buffer.concat(chunks);
+  } finally {
+    memory.free();
+  }
 }
 
 /** The error for a file that cannot be read, in busybox's words. */

@@ -78,6 +78,7 @@ export async function commit(
       if (verdict.action === "put" && !kind.schema.builtIn && kind.storedAs) verdict = { action: "put", object: readBack(deciding, kind, verdict.object) };
       return { action: "none" };
     }
+    if (!entry && verdict.action === "put") services.checkCapacity?.(keyNow());
     if (verdict.action !== "none") hookOf(services, kind)?.alongside?.(current, verdict.action === "put" ? verdict.object : undefined, deciding);
     return decisionOf(deciding, kind, keyNow(), verdict, { entry, current });
   };

@@ -43,6 +43,8 @@ export interface LateObjects {
 export interface Services extends ReadServices {
   readonly store: Store;
   readonly late?: LateObjects;
+  /** Throws an ApiError if there is no capacity for a new object with this key. */
+  readonly checkCapacity?: (key: string) => void;
   /** Absent: all writes are decided in this thread. */
   readonly replicas?: PipelineReplicas;
   /** Runs a wait for a webhook or another server, within the limits of priority and fairness. Absent: without a limit. */

@@ -8,6 +8,7 @@ import type { AuditLevel } from "../audit/policy.js";
 import { BadCredential, type TokenOwner } from "../auth/authenticator.js";
 import type { Granting } from "../auth/serviceaccounts/index.js";
 import type { AdmissionCounts } from "../counts/admission.js";
+import { ApiError } from "../errors.js";
 import type { AdmissionSettings } from "../pipeline/admission/switches.js";
 import type { ServiceRanges } from "../pipeline/resources/services.js";
 import type { UserInfo } from "../pipeline/types.js";
@@ -150,7 +151,7 @@ interface ReplicaError {
   readonly fields: object;
 }
 
-const KNOWN = [StorageError, CompactedError, FutureRevisionError, SimulatedService, UnusableAddress, WebhookError, BadCredential, Error];
+const KNOWN = [StorageError, CompactedError, FutureRevisionError, SimulatedService, UnusableAddress, WebhookError, BadCredential, ApiError, Error];
 
 export function failureOf(error: unknown): ReplicaError {
   if (!(error instanceof Error)) return { known: KNOWN.length - 1, message: String(error), fields: {} };

@@ -82,7 +82,7 @@ export function createOrigin({ services, webhooks, tokens, admission }: OriginOp
 }
 
 /** Stores the thread's decision, if the data that it read has not changed, including earlier writes in the same turn. */
-async function commit({ store, kinds }: Pick<Services, "store" | "kinds">, proposal: ReplicaWrite): Promise<number | undefined> {
+async function commit({ store, kinds, checkCapacity }: Services, proposal: ReplicaWrite): Promise<number | undefined> {
   const { changes } = proposal;
   const decisionOf = (change: ReplicaChange): WriteDecision => {
     const kind = kinds.stored.find((one) => change.key.startsWith(storagePrefix(one)));
@@ -93,6 +93,7 @@ async function commit({ store, kinds }: Pick<Services, "store" | "kinds">, propo
   try {
     const { revision } = await write(store, own.key, (draft) => {
       if (hasChanged(draft, proposal)) throw CHANGED;
+      if (own.type === "put" && !draft.get(own.key)) checkCapacity?.(own.key);
       for (const change of changes.slice(0, -1)) draft.along(change.key, () => decisionOf(change));
       return decisionOf(own);
     });

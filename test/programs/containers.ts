@@ -21,9 +21,9 @@ export interface Page {
 }
 
 /** `state`: a folder of the machine, for tests that mount folders. */
-export function cluster(state = "/nowhere") {
+export function cluster(state = "/nowhere", options = {}) {
   const clock = manualClock(START);
-  const containers = createContainers({ time: clock, state, ask: async () => new Uint8Array() });
+  const containers = createContainers({ time: clock, state, ask: async () => new Uint8Array(), ...options });
   return {
     clock,
     containers,

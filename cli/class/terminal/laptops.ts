@@ -3,6 +3,7 @@
  * nowhere there. `localhost` has the learner's API server, and what `kubectl port-forward` opens.
  */
 import path from "node:path";
+import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/heap.js";
 import { systemClock } from "../../../controllers/runtime/clock.js";
 import type { Process } from "../../../programs/program.js";
 import { createContainers } from "../../../programs/runtime.js";
@@ -44,6 +45,7 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
   // one runtime for all learners, so that their programs take turns
   const containers = createContainers({
     time: systemClock,
+    memory: DEFAULT_PROGRAM_MEMORY,
     state: path.dirname(folder),
     ask: async (question) => unknownName(question),
     lets: (from, to) => from === to.address,

@@ -48,7 +48,7 @@ async function shell(process: Process, command: string): Promise<{ output?: stri
   reader.hold();
   const read = (): Promise<Uint8Array | undefined> => process.until(new Promise((resolve) => reader.source?.take(resolve)));
   const child = process.run({ args: ["/bin/sh", "-c", command], descriptors: new Map([...process.descriptors, [1, writer], [2, writer]]) });
-  const output = (await allOf({ read, unread() {} })).toString();
+  const output = (await allOf(process, { read, unread() {} })).toString();
   reader.release();
   const code = await process.until(child.exited);
   return { ...(output ? { output } : {}), ...(code ? { error: `exit status ${code}` } : {}) };

@@ -24,7 +24,7 @@ export class MongoClient {
   async ask(db: string, command: MongoDocument): Promise<MongoDocument> {
     const { input, output } = this.connection;
     await output.write(`${JSON.stringify({ db, command } satisfies MongoRequest)}\n`);
-    const line = await takeLine(input);
+    const line = await takeLine(input, Number.POSITIVE_INFINITY);
     if (!line) throw new MongoNetworkError("connection closed");
     return JSON.parse(line.toString()) as MongoDocument;
   }

@@ -120,7 +120,7 @@ export const redisCli =
     try {
       if (options.isScan) return await scanned(process, client, options.pattern ?? "*");
       const words = options.command.map(bytes);
-      if (options.isLastRead) words.push((await allOf(process.stdin)).toString("latin1"));
+      if (options.isLastRead) words.push((await allOf(process, process.stdin)).toString("latin1"));
       if (words.length > 0) return await conversation.run(words);
       if (input?.terminal) {
         await client.reach().catch((error: unknown) => {
@@ -131,7 +131,7 @@ export const redisCli =
         return 0;
       }
       await client.reach();
-      for await (const { line } of linesOf(inputOf(process, "-"))) if (!(await conversation.line(line))) break;
+      for await (const { line } of linesOf(process, inputOf(process, "-"))) if (!(await conversation.line(line))) break;
       return 0;
     } catch (error) {
       if (!(error instanceof RedisConnectionError)) throw error;

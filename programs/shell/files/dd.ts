@@ -5,6 +5,7 @@ import { readOptions, UsageError } from "../options.js";
 import { human, sizeOf } from "../sizes.js";
 import { inputOf, outputOf } from "../streams.js";
 import { count } from "../text/numbers.js";
+import { Allocation } from "../memory.js";
 
 const KEYS = ["if", "of", "bs", "ibs", "obs", "count", "skip", "seek", "conv", "iflag", "oflag", "status"];
 /** The largest block, as it is held in memory. */
@@ -25,10 +26,12 @@ async function* blocks(process: Process, path: string, size: number): AsyncGener
   const input = inputOf(process, path);
   let held: Uint8Array[] = [];
   let length = 0;
+  const memory = new Allocation(process);
   try {
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
       held.push(bytes);
       length += bytes.length;
+      memory.resize(length);
       if (length < size) continue;
       const all = Buffer.concat(held);
       let at = 0;

@@ -7,6 +7,7 @@ import { readOptions, UsageError } from "../options.js";
 import { onDisk } from "../sizes.js";
 import { unescaped } from "../text/sed/replace.js";
 import { groupsOf, nameIn, usersOf } from "../users.js";
+import { checkedWidth } from "../text/numbers.js";
 
 const KINDS = { file: "regular file", directory: "directory", link: "symbolic link" } as const;
 const TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000 } as const;
@@ -75,7 +76,7 @@ function filled(format: string, values: Readonly<Record<string, () => string | n
   return format.replace(/%(-?)(0?)(\d*)([a-zA-Z%])/g, (all, left: string, zero: string, width: string, letter: string) => {
     if (!Object.hasOwn(values, letter)) return all;
     const text = String(values[letter]());
-    return left ? text.padEnd(Number(width)) : text.padStart(Number(width), zero || " ");
+    return left ? text.padEnd(checkedWidth(Number(width))) : text.padStart(checkedWidth(Number(width)), zero || " ");
   });
 }
 

@@ -15,7 +15,7 @@ async function sumOf(input: ProgramInput, algorithm: string): Promise<string> {
 async function check(process: Process, path: string, algorithm: string, isSilent: boolean): Promise<number> {
   let [all, wrong] = [0, 0];
   const length = createHash(algorithm).digest().length * 2;
-  for await (const { line } of linesOf(inputOf(process, path))) {
+  for await (const { line } of linesOf(process, inputOf(process, path))) {
     const [, expected, name] = /^([\da-f]+) [ *](.*)$/i.exec(line) ?? [];
     if (name === undefined || expected.length !== length) continue;
     all++;

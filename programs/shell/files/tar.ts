@@ -37,7 +37,7 @@ function listed(member: Member, isLong: boolean, text: (ms: number) => string): 
 /** The lines of the files for an option. */
 async function linesIn(process: Process, options: CommandOptions, letter: string): Promise<readonly string[]> {
   const lines: string[] = [];
-  for (const path of options.values(letter)) for await (const { line } of linesOf(inputOf(process, path))) if (line !== "") lines.push(line);
+  for (const path of options.values(letter)) for await (const { line } of linesOf(process, inputOf(process, path))) if (line !== "") lines.push(line);
   return lines;
 }
 

@@ -1,6 +1,6 @@
 /** Collects the parts of a word during expansion. The text is stored as a pattern, with backslashes before quoted special characters. */
-import { ShellError } from "./errors.js";
 import { quoted, unquoted } from "./pattern.js";
+import { OutOfMemory } from "../../errors.js";
 
 export interface FieldCollector {
   /** Text of the script, or between quotes. */
@@ -56,7 +56,7 @@ export class FieldSplitter implements FieldCollector {
   next(): void {
     if (this.isThere) {
       this.done.push(this.text);
-      if (this.done.length > MOST_FIELDS) throw new ShellError("out of memory");
+      if (this.done.length > MOST_FIELDS) throw new OutOfMemory();
     }
     this.text = "";
     this.isThere = false;
@@ -66,7 +66,7 @@ export class FieldSplitter implements FieldCollector {
   private put(text: string): void {
     if (text === "") return;
     this.size += text.length;
-    if (this.size > MOST_TEXT) throw new ShellError("out of memory");
+    if (this.size > MOST_TEXT) throw new OutOfMemory();
     this.text += text;
     this.isThere = true;
     this.isInGap = false;
@@ -81,7 +81,7 @@ export class Joined implements FieldCollector {
 
   add(text: string, isQuoted: boolean): void {
     this.text += this.isPattern && isQuoted ? quoted(text) : text;
-    if (this.text.length > MOST_TEXT) throw new ShellError("out of memory");
+    if (this.text.length > MOST_TEXT) throw new OutOfMemory();
   }
 
   split(text: string): void {

@@ -1,8 +1,8 @@
 import { tryCall } from "../complain.js";
-import { ShellError } from "./errors.js";
 import { isGrouped, patternIn } from "./groups.js";
 import { isPattern, matches, unquoted } from "./pattern.js";
 import type { Shell } from "./shell.js";
+import { OutOfMemory } from "../../errors.js";
 
 const MOST = 1_000_000;
 
@@ -21,7 +21,7 @@ export function pathsOf(shell: Shell, pattern: string): string[] {
       found = found.flatMap((folder) => [folder, ...below(shell, folder, isLast)]).filter((path) => path !== "" || !isLast);
     else if (isGlob(shell, step)) found = found.flatMap((folder) => namesIn(shell, folder || ".", step, isLast).map((name) => folder + name + end));
     else found = found.map((folder) => folder + unquoted(step) + end);
-    if (found.length > MOST) throw new ShellError("out of memory");
+    if (found.length > MOST) throw new OutOfMemory();
   }
   return found.filter((path) => tryCall(() => files.lstat(path)));
 }

@@ -1,5 +1,5 @@
 /** A running shell: its state, and its subshells. Every subshell, and every part of a pipeline, is a process of its own. */
-import { SystemError } from "../../errors.js";
+import { OutOfMemory, SystemError } from "../../errors.js";
 import type { Descriptor } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
 import type { Child, Process, ProcessStart } from "../../program.js";
@@ -17,6 +17,7 @@ import { drive, type Steps } from "./steps.js";
 import { Traps } from "./traps.js";
 import type { CommandList, ShellCommand, ShellFunction, WordPart } from "./tree.js";
 import { ShellVariables } from "./variables.js";
+import { Allocation } from "../memory.js";
 
 export type Option =
   | "allexport"
@@ -41,8 +42,6 @@ interface Skip {
 
 /** The longest output of a command substitution. */
 const MOST_OUTPUT = 32 * 1024 * 1024;
-/** How many characters the variables of all shells in a container may add. */
-const ROOM = 64 * 1024 * 1024;
 /** The deepest nesting of functions, files and `eval`. */
 const DEEPEST = 1000;
 const FRESH = 16;
@@ -117,7 +116,7 @@ export class Shell {
     from?: Shell,
   ) {
     this.variables = from ? from.variables.fork() : new ShellVariables(process.env);
-    this.variables.room = () => ROOM / this.process.machine.processes().length;
+    this.variables.allocate = (bytes) => this.process.allocate(bytes);
     this.functions = new Map(from?.functions);
     this.aliases = new Map(from?.aliases);
     this.options = new Set(from?.options);
@@ -313,6 +312,7 @@ export class Shell {
     const body = this.isBash ? withCat(list) : list;
     const { reader, writer } = pipe();
     reader.hold();
+    const memory = new Allocation(this.process);
     try {
       const run = (shell: Shell): Steps<number> => {
         if (!shell.isDash && !shell.extras.has("inherit_errexit")) shell.options.delete("errexit");
@@ -320,10 +320,9 @@ export class Shell {
       };
       const child = this.fork(run, new Map([...this.process.descriptors, [1, writer]]));
       const chunks: Uint8Array[] = [];
-      let size = 0;
       for (let bytes = await this.take(reader); bytes; bytes = await this.take(reader)) {
-        size += bytes.length;
-        if (size > MOST_OUTPUT) throw new ShellError("out of memory");
+        memory.grow(bytes.length);
+        if (memory.size > MOST_OUTPUT) throw new OutOfMemory();
         chunks.push(bytes);
       }
       this.substituted = await this.process.until(child.exited);
@@ -332,6 +331,7 @@ export class Shell {
       while (text[end - 1] === "\n") end--;
       return text.slice(0, end).replaceAll("\0", "");
     } finally {
+      memory.free();
       reader.release();
     }
   }

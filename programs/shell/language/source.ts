@@ -1,6 +1,6 @@
 /** Runs the text of scripts, command by command. */
-import type { ProgramInput } from "../../program.js";
-import { takeLine } from "../streams.js";
+import type { Process, ProgramInput } from "../../program.js";
+import { readLine } from "../streams.js";
 import { decode, encode } from "./bytes.js";
 import { FATAL, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
 import { ShellParser } from "./parser.js";
@@ -8,6 +8,7 @@ import { runList } from "./run.js";
 import type { Shell } from "./shell.js";
 import { drive } from "./steps.js";
 import type { CommandList } from "./tree.js";
+import { Allocation } from "../memory.js";
 
 const parserOf = (shell: Shell, text: string, line = 1): ShellParser =>
   new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases, extras: shell.extras }, line);
@@ -52,16 +53,16 @@ export async function importFunctions(shell: Shell): Promise<void> {
   }
 }
 
-async function readLine(input: ProgramInput): Promise<string | undefined> {
-  const line = await takeLine(input);
+async function readText(process: Process, input: ProgramInput): Promise<string | undefined> {
+  const line = await readLine(process, input);
   return line && decode(line);
 }
 
 /** As many complete lines as arrive at once. */
-async function readLoosely(input: ProgramInput): Promise<string | undefined> {
+async function readLoosely(process: Process, input: ProgramInput): Promise<string | undefined> {
   const bytes = await input.read();
   if (!bytes || bytes.at(-1) === 10) return bytes && decode(bytes);
-  return decode(bytes) + ((await readLine(input)) ?? "");
+  return decode(bytes) + ((await readText(process, input)) ?? "");
 }
 
 /**
@@ -69,18 +70,20 @@ async function readLoosely(input: ProgramInput): Promise<string | undefined> {
  * what is there.
  */
 export async function runInput(shell: Shell): Promise<number> {
-  const next = shell.isBash ? readLine : readLoosely;
+  const next = shell.isBash ? readText : readLoosely;
   const { stdin } = shell.process;
   let status = 0;
   let text = "";
   let line = 1;
   let isOver = false;
+  const memory = new Allocation(shell.process);
   for (let wanted = 1; ; ) {
     // the number of lines doubles while a command is incomplete, so that it is not parsed too often
     for (let lines = 0; !isOver && lines < wanted; lines++) {
-      const more = await next(stdin);
+      const more = await next(shell.process, stdin);
       if (more === undefined) isOver = true;
       else text += more;
+      memory.resize(text.length);
     }
     if (isOver && text === "") return status;
     const parser = parserOf(shell, text, line);

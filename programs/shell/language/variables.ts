@@ -1,4 +1,5 @@
 import { ShellError } from "./errors.js";
+import { ENTRY_OVERHEAD, textSize, VariableMemory } from "../memory.js";
 
 export interface Variable {
   value?: string;
@@ -18,8 +19,11 @@ export interface Variable {
 /** The longest chain of references. */
 const MOST_REFERENCES = 8;
 
-/** Below this size, the shell does not check how much room is left. */
-const SMALL = 64 * 1024;
+function sizeOf({ value = "", items }: Variable): number {
+  let size = ENTRY_OVERHEAD + textSize(value);
+  for (const [key, item] of items ?? []) size += ENTRY_OVERHEAD + key.length + textSize(item);
+  return size;
+}
 
 export const isName = (text: string): boolean => /^[A-Za-z_]\w*$/.test(text);
 
@@ -29,10 +33,9 @@ export class ShellVariables {
   private readonly all = new Map<string, Variable>();
   /** The variables that running functions have hidden, the innermost last. */
   private readonly scopes: Map<string, Variable | undefined>[] = [];
-  /** How many characters this shell has added, without those from its parent. */
-  private size = 0;
-  /** How many characters may be added. */
-  room = (): number => Number.POSITIVE_INFINITY;
+  /** Charges the shell's process for the variables. */
+  allocate = (_bytes: number): void => {};
+  private readonly memory = new VariableMemory({ allocate: (bytes) => this.allocate(bytes) }, () => this.measure());
   private exported: ReadonlyMap<string, string> | undefined;
 
   constructor(env: Iterable<readonly [string, string]> = []) {
@@ -90,8 +93,9 @@ export class ShellVariables {
       this.setItem(name, "0", value);
       return;
     }
-    this.take(value.length - (variable.value?.length ?? 0));
+    const growth = value.length - (variable.value?.length ?? 0);
     variable.value = value;
+    this.memory.wrote(ENTRY_OVERHEAD + Math.max(0, growth));
   }
 
   setItem(name: string, key: string, text: string): void {
@@ -101,22 +105,20 @@ export class ShellVariables {
       variable.items = new Map(variable.value === undefined ? [] : [["0", variable.value]]);
       delete variable.value;
     }
-    this.take(value.length + key.length - (variable.items.get(key)?.length ?? -key.length));
     variable.items.set(key, value);
+    this.memory.wrote(ENTRY_OVERHEAD + key.length + value.length);
   }
 
   setItems(name: string, items: Map<string, string>): void {
     const variable = this.change(name);
-    for (const [key, value] of items) this.take(key.length + value.length);
     delete variable.value;
     variable.items = items;
+    this.memory.wrote(sizeOf(variable));
   }
 
   unset(name: string): void {
     if (!this.find(name)) return;
-    const { value = "", isExported } = this.change(name);
-    this.take(-value.length);
-    if (isExported) this.exported = undefined;
+    this.change(name);
     this.all.delete(this.meant(name));
   }
 
@@ -143,7 +145,6 @@ export class ShellVariables {
 
   leave(): void {
     for (const [name, old] of this.scopes.pop() ?? []) {
-      this.take((old?.value?.length ?? 0) - (this.all.get(name)?.value?.length ?? 0));
       if (old) this.all.set(name, old);
       else this.all.delete(name);
     }
@@ -157,15 +158,15 @@ export class ShellVariables {
     const old = this.all.get(name);
     if (old?.isReadOnly) throw new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
     scope.set(name, old);
-    this.take(-(old?.value?.length ?? 0));
     this.all.delete(name);
     if (old?.isExported) this.export(name);
     if (keepsValue && old?.value !== undefined) this.set(name, old.value);
   }
 
-  private take(size: number): void {
-    if (size > 0 && this.size + size > SMALL && this.size + size > this.room()) throw new ShellError("out of memory");
-    this.size = Math.max(0, this.size + size);
+  private measure(): number {
+    let size = 0;
+    for (const variables of [this.all, ...this.scopes]) for (const variable of variables.values()) size += variable ? sizeOf(variable) : 0;
+    return size;
   }
 }
 

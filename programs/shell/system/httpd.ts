@@ -110,7 +110,7 @@ async function runScript(process: Process, { home }: Settings, request: WebReque
     .write(request.body)
     .catch(() => {})
     .finally(() => input.writer.release());
-  const text = await allOf(readerOf(process, output.reader.source!));
+  const text = await allOf(process, readerOf(process, output.reader.source!));
   output.reader.release();
   await sent;
   return scriptResponse(text);

@@ -1,8 +1,9 @@
 /** Text with one character for each byte, as in the C locale of containers, so that commands keep all bytes. Names of files are normal strings. */
-import { SystemError } from "../../errors.js";
+import { OutOfMemory, SystemError } from "../../errors.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../program.js";
-import { CommandError, type CommandOptions, UsageError } from "../options.js";
+import { type CommandOptions, UsageError } from "../options.js";
 import { eachInput, inputOf } from "../streams.js";
+import { Allocation, STRING_OVERHEAD } from "../memory.js";
 
 export const toBytes = (text: string): Buffer => Buffer.from(text, "latin1");
 export const fromBytes = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
@@ -10,13 +11,8 @@ export const fromBytes = (bytes: Uint8Array): string => Buffer.from(bytes.buffer
 export const fromWord = (word: string): string => fromBytes(Buffer.from(word));
 export const toWord = (text: string): string => toBytes(text).toString();
 
-/** The longest line, and the most text that a command keeps. */
+/** The longest line, and the longest value in sed, awk and jq. */
 export const LARGEST = 64 * 1024 * 1024;
-export class TooLarge extends CommandError {
-  constructor() {
-    super("out of memory");
-  }
-}
 
 export interface Lines {
   /** The lines without newlines. */
@@ -26,25 +22,29 @@ export interface Lines {
 }
 
 /** Lines in groups, as they arrive. A group is never empty. */
-export async function* groupsOf(input: ProgramInput, end = "\n"): AsyncGenerator<Lines> {
+export async function* groupsOf(process: Process, input: ProgramInput, end = "\n"): AsyncGenerator<Lines> {
   let left: string[] = [];
-  let size = 0;
-  for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-    const text = fromBytes(bytes);
-    const last = text.lastIndexOf(end);
-    if (last >= 0) {
-      const lines = (left.join("") + text.slice(0, last)).split(end);
-      left = [];
-      size = 0;
-      yield { lines, isWhole: true };
+  const memory = new Allocation(process);
+  try {
+    for (let bytes = await input.read(); bytes; bytes = await input.read()) {
+      const text = fromBytes(bytes);
+      const last = text.lastIndexOf(end);
+      if (last >= 0) {
+        const lines = (left.join("") + text.slice(0, last)).split(end);
+        left = [];
+        memory.free();
+        yield { lines, isWhole: true };
+      }
+      const rest = text.slice(last + 1);
+      if (rest === "") continue;
+      left.push(rest);
+      memory.grow(rest.length);
+      if (memory.size > LARGEST) throw new OutOfMemory();
     }
-    const rest = text.slice(last + 1);
-    if (rest === "") continue;
-    left.push(rest);
-    size += rest.length;
-    if (size > LARGEST) throw new TooLarge();
+    if (left.length > 0) yield { lines: [left.join("")], isWhole: false };
+  } finally {
+    memory.free();
   }
-  if (left.length > 0) yield { lines: [left.join("")], isWhole: false };
 }
 
 export function countLines(bytes: Uint8Array): number {
@@ -55,7 +55,7 @@ export function countLines(bytes: Uint8Array): number {
 
 /** One line after the other, for commands that need no speed. */
 export async function* eachLine(process: Process, input: ProgramInput, end?: string): AsyncGenerator<string> {
-  for await (const { lines } of groupsOf(input, end))
+  for await (const { lines } of groupsOf(process, input, end))
     for (const line of lines) {
       yield line;
       await process.turn();
@@ -65,26 +65,23 @@ export async function* eachLine(process: Process, input: ProgramInput, end?: str
 /** Prints the result of `change` for each line. Works in groups of lines, which is much faster. */
 export async function eachChanged(process: Process, paths: readonly string[], change: (line: string) => string): Promise<number> {
   return eachFile(process, paths, async (input) => {
-    for await (const { lines, isWhole } of groupsOf(input)) await process.stdout.write(toBytes(lines.map(change).join("\n") + (isWhole ? "\n" : "")));
+    for await (const { lines, isWhole } of groupsOf(process, input)) await process.stdout.write(toBytes(lines.map(change).join("\n") + (isWhole ? "\n" : "")));
   });
 }
 
-/** All lines of an input. Error: TooLarge. */
-export async function readLines(input: ProgramInput, end?: string): Promise<{ readonly lines: string[]; readonly isWhole: boolean }> {
+/** All lines of an input. They count as memory of the process, until it ends or `memory` is freed. */
+export async function readLines(process: Process, input: ProgramInput, end?: string, memory = new Allocation(process)): Promise<Lines & { lines: string[] }> {
   const lines: string[] = [];
-  let [size, isWhole] = [0, true];
-  for await (const group of groupsOf(input, end)) {
-    for (const line of group.lines) {
-      lines.push(line);
-      size += line.length + 1;
-    }
+  let isWhole = true;
+  for await (const group of groupsOf(process, input, end)) {
+    memory.grow(group.lines.reduce((sum, line) => sum + line.length + STRING_OVERHEAD, 0));
+    for (const line of group.lines) lines.push(line);
     ({ isWhole } = group);
-    if (size > LARGEST) throw new TooLarge();
   }
   return { lines, isWhole };
 }
 
-export const allLines = async (input: ProgramInput, end?: string): Promise<string[]> => (await readLines(input, end)).lines;
+export const allLines = async (process: Process, input: ProgramInput, end?: string): Promise<string[]> => (await readLines(process, input, end)).lines;
 
 /** Collects small pieces of output, to write them together. */
 export class BufferedOutput {
@@ -119,7 +116,7 @@ export function inputNeeded(process: Process, path: string): ReturnType<typeof i
 export async function readProgram(process: Process, options: CommandOptions, missing: string): Promise<{ readonly lines: string[]; readonly words: string[] }> {
   const words = [...options.rest];
   const lines = options.values("e").map(fromWord);
-  for (const path of options.values("f")) lines.push(...(await allLines(inputNeeded(process, path))));
+  for (const path of options.values("f")) lines.push(...(await allLines(process, inputNeeded(process, path))));
   if (options.has("e") || options.has("f")) return { lines, words };
   const first = words.shift();
   if (first === undefined) throw new UsageError(missing);

@@ -22,7 +22,7 @@ async function showing(process: Process, paths: readonly string[], has: (letter:
   let number = 0;
   let isEmpty = false;
   const code = await eachInput(process, paths, async (input) => {
-    for await (const { lines, isWhole } of groupsOf(input)) {
+    for await (const { lines, isWhole } of groupsOf(process, input)) {
       for (const line of lines) {
         if (has("s") && line === "" && isEmpty) continue;
         isEmpty = line === "";

@@ -36,7 +36,7 @@ export const column: Program = async (process) => {
   const options = readOptions(process.args, "t,table s,separator: o,output-separator: c,output-width:");
   const lines: string[] = [];
   const code = await eachFile(process, options.rest, async (input) => {
-    for (const line of await allLines(input)) if (line.trim() !== "") lines.push(line);
+    for (const line of await allLines(process, input)) if (line.trim() !== "") lines.push(line);
   });
   const separators = options.has("s") ? fromWord(options.value("s") as string) : undefined;
   const isTable = options.has("t");

@@ -43,7 +43,7 @@ export const cut: Program = async (process) => {
   };
   const out = new BufferedOutput(process.stdout);
   return eachFile(process, options.rest, async (input) => {
-    for await (const { lines } of groupsOf(input)) {
+    for await (const { lines } of groupsOf(process, input)) {
       for (const line of lines) {
         const text = take(line);
         const wait = text === undefined ? undefined : out.add(`${text}\n`);

@@ -1,13 +1,13 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
 import { eachChanged } from "./bytes.js";
-import { count } from "./numbers.js";
+import { checkedWidth, count } from "./numbers.js";
 
 const changing =
   (known: string, change: (line: string, stop: number, has: (letter: string) => boolean) => string): Program =>
   (process) => {
     const options = readOptions(process.args, known);
-    const stop = count(options.value("t") ?? "8") || 8;
+    const stop = checkedWidth(count(options.value("t") ?? "8")) || 8;
     return eachChanged(process, options.rest, (line) => change(line, stop, options.has));
   };
 

@@ -2,6 +2,9 @@
 
 const SPEC = /%([-+ #0]*)(\d*)(?:\.(\d*))?[hlLqjzt]*([diouxXeEfFgGaA])/;
 
+/** Larger widths and precisions are reduced to this. */
+export const WIDEST = 1_000_000;
+
 /** The bases of whole numbers, by their letter. */
 const BASES: Readonly<Record<string, number>> = { d: 10, i: 10, u: 10, o: 8, x: 16 };
 const PREFIXES: Readonly<Record<string, string>> = { o: "0", x: "0x" };
@@ -45,7 +48,7 @@ export function padded(text: string, width: number, flags: string, sign = ""): s
 export function formatNumber(format: string, value: number | bigint): string {
   return format.replace(SPEC, (_, flags: string, width: string, precision: string | undefined, kind: string) => {
     const type = kind.toLowerCase();
-    const places = precision === undefined ? undefined : Number(precision || 0);
+    const places = precision === undefined ? undefined : Math.min(WIDEST, Number(precision || 0));
     const [isWhole, isSigned, isFull] = [Object.hasOwn(BASES, type), !"uox".includes(type), flags.includes("#")];
     let [text, isNegative, marks] = ["", false, flags];
     if (isWhole) {
@@ -61,6 +64,6 @@ export function formatNumber(format: string, value: number | bigint): string {
       if (!Number.isFinite(number)) marks = flags.replaceAll("0", "");
     }
     const sign = isNegative ? "-" : !isSigned ? "" : flags.includes("+") ? "+" : flags.includes(" ") ? " " : "";
-    return padded(kind === type ? text : text.toUpperCase(), Number(width || 0), marks, sign);
+    return padded(kind === type ? text : text.toUpperCase(), Math.min(WIDEST, Number(width || 0)), marks, sign);
   });
 }

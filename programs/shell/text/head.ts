@@ -1,7 +1,8 @@
-import type { Program, ProgramInput, ProgramOutput } from "../../program.js";
+import type { Process, Program, ProgramInput } from "../../program.js";
 import { readOptions } from "../options.js";
 import { countLines, eachFile } from "./bytes.js";
 import { count, withNumber } from "./numbers.js";
+import { Allocation } from "../memory.js";
 
 const END = 10;
 
@@ -16,7 +17,7 @@ function endOf(bytes: Uint8Array, lines: number): number | undefined {
 }
 
 /** Prints the first lines or bytes, and leaves the rest for the next reader. */
-async function first(input: ProgramInput, output: ProgramOutput, amount: number, inBytes: boolean): Promise<void> {
+async function first(process: Process, input: ProgramInput, amount: number, inBytes: boolean): Promise<void> {
   let left = amount;
   while (left > 0) {
     const bytes = await input.read();
@@ -24,33 +25,37 @@ async function first(input: ProgramInput, output: ProgramOutput, amount: number,
     const end = inBytes ? (bytes.length >= left ? left : undefined) : endOf(bytes, left);
     if (end !== undefined) {
       input.unread(bytes.subarray(end));
-      return output.write(bytes.subarray(0, end));
+      return process.stdout.write(bytes.subarray(0, end));
     }
     left -= inBytes ? bytes.length : countLines(bytes);
-    await output.write(bytes);
+    await process.stdout.write(bytes);
   }
 }
 
 /** Prints all but the last lines or bytes. */
-async function allBut(input: ProgramInput, output: ProgramOutput, amount: number, inBytes: boolean): Promise<void> {
+async function allBut(process: Process, input: ProgramInput, amount: number, inBytes: boolean): Promise<void> {
   const size = (bytes: Uint8Array): number => (inBytes ? bytes.length : countLines(bytes));
   const kept: Uint8Array[] = [];
+  const memory = new Allocation(process);
   let total = 0;
   let isCut = false;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
+    memory.grow(bytes.length);
     kept.push(Uint8Array.from(bytes));
     total += size(bytes);
     isCut = bytes[bytes.length - 1] !== END;
     while (kept.length > 1 && total - size(kept[0]) > amount) {
       const oldest = kept.shift() as Uint8Array;
       total -= size(oldest);
-      await output.write(oldest);
+      memory.grow(-oldest.length);
+      await process.stdout.write(oldest);
     }
   }
+  memory.free();
   const rest = Buffer.concat(kept);
   // a last line without a newline counts too
   const keep = inBytes ? rest.length - amount : total + (isCut ? 1 : 0) - amount;
-  if (keep > 0) await output.write(rest.subarray(0, inBytes ? keep : endOf(rest, keep)));
+  if (keep > 0) await process.stdout.write(rest.subarray(0, inBytes ? keep : endOf(rest, keep)));
 }
 
 export const head: Program = async (process) => {
@@ -64,6 +69,6 @@ export const head: Program = async (process) => {
   return eachFile(process, options.rest, async (input, path) => {
     if (hasTitles) await process.stdout.write(`${isFirst ? "" : "\n"}==> ${path === "-" ? "standard input" : path} <==\n`);
     isFirst = false;
-    await (isRest ? allBut : first)(input, process.stdout, amount, inBytes);
+    await (isRest ? allBut : first)(process, input, amount, inBytes);
   });
 };

@@ -1,6 +1,7 @@
 import type { Process, Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
 import { eachLine, fromWord, inputNeeded, BufferedOutput } from "./bytes.js";
+import { Allocation, ENTRY_OVERHEAD, STRING_OVERHEAD } from "../memory.js";
 
 interface JoinRow {
   readonly key: string;
@@ -10,13 +11,16 @@ interface JoinRow {
 /** Groups the rows of a sorted file by their key. */
 async function* groups(process: Process, path: string, field: number, separator: string | undefined): AsyncGenerator<JoinRow[]> {
   let group: JoinRow[] = [];
+  const memory = new Allocation(process);
   for await (const line of eachLine(process, inputNeeded(process, path))) {
     const fields = separator === undefined ? (line.match(/[^ \t]+/g) ?? []) : line.split(separator);
     const row = { key: fields[field] ?? "", fields };
     if (group.length > 0 && group[0].key !== row.key) {
       yield group;
       group = [];
+      memory.free();
     }
+    memory.grow(line.length + ENTRY_OVERHEAD + fields.length * STRING_OVERHEAD);
     group.push(row);
   }
   if (group.length > 0) yield group;

@@ -1,12 +1,13 @@
 import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
 import { eachChanged, fromWord } from "./bytes.js";
+import { checkedWidth } from "./numbers.js";
 
 export const nl: Program = async (process) => {
   const options = readOptions(process.args, "b,body-numbering: i,line-increment: s,number-separator: v,starting-line-number: w,number-width:");
   const style = options.value("b") ?? "t";
   if (!["a", "t", "n"].includes(style)) throw new UsageError(`invalid body numbering style: '${style}'`);
-  const [step, width] = [Number(options.value("i") ?? 1), Number(options.value("w") ?? 6)];
+  const [step, width] = [Number(options.value("i") ?? 1), checkedWidth(Number(options.value("w") ?? 6))];
   const separator = fromWord(options.value("s") ?? "\t");
   let number = Number(options.value("v") ?? 1);
   const empty = " ".repeat(width + separator.length);

@@ -8,6 +8,15 @@ export function count(text: string): number {
   return size;
 }
 
+/** Wider fields are refused, because every line of output would be at least that long. */
+const MAX_WIDTH = 10_000;
+
+/** Error: UsageError. */
+export function checkedWidth(width: number): number {
+  if (width > MAX_WIDTH) throw new UsageError(`number ${width} is not in 0..${MAX_WIDTH} range`);
+  return width;
+}
+
 /** Turns `head -5 FILE` and `tail +5 FILE` into `-n`, or another option, for the first word only. */
 export const withNumber = (args: readonly string[], letter = "n"): string[] =>
   args.map((word, i) => (i === 1 ? word.replace(/^(?:-(?=\d)|(?=\+\d))/, `-${letter}`) : word));

@@ -2,16 +2,20 @@ import { randomInt } from "node:crypto";
 import type { Process, Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
 import { outputOf } from "../streams.js";
-import { allLines, BufferedOutput, fromWord, inputNeeded, LARGEST, TooLarge } from "./bytes.js";
+import { allLines, BufferedOutput, fromWord, inputNeeded, LARGEST } from "./bytes.js";
 import { count } from "./numbers.js";
+import { STRING_OVERHEAD } from "../memory.js";
+import { OutOfMemory } from "../../errors.js";
 
 async function inputLines(process: Process, words: readonly string[], range: string | undefined, isEcho: boolean, end: string): Promise<string[]> {
   if (isEcho) return words.map(fromWord);
-  if (range === undefined) return allLines(inputNeeded(process, words[0] ?? "-"), end);
+  if (range === undefined) return allLines(process, inputNeeded(process, words[0] ?? "-"), end);
   const [, from, to] = /^(\d+)-(\d+)$/.exec(range) ?? [];
   if (from === undefined || Number(to) < Number(from)) throw new UsageError(`invalid range '${range}'`);
-  if (Number(to) - Number(from) > LARGEST / 8) throw new TooLarge();
-  return Array.from({ length: Number(to) - Number(from) + 1 }, (_, i) => String(Number(from) + i));
+  const length = Number(to) - Number(from) + 1;
+  if (length > LARGEST / 8) throw new OutOfMemory();
+  process.allocate(length * STRING_OVERHEAD);
+  return Array.from({ length }, (_, i) => String(Number(from) + i));
 }
 
 export const shuf: Program = async (process) => {

@@ -1,12 +1,15 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
 import { BufferedOutput, eachFile, readLines } from "./bytes.js";
+import { Allocation } from "../memory.js";
 
 export const tac: Program = (process) => {
   const out = new BufferedOutput(process.stdout);
   return eachFile(process, readOptions(process.args, "").rest, async (input) => {
-    const { lines, isWhole } = await readLines(input);
+    const memory = new Allocation(process);
+    const { lines, isWhole } = await readLines(process, input, "\n", memory);
     for (const [i, line] of lines.reverse().entries()) await out.add(i === 0 && !isWhole ? line : `${line}\n`);
     await out.flush();
+    memory.free();
   });
 };

@@ -7,6 +7,7 @@ import { inputOf, readingError } from "../streams.js";
 import { isGnu } from "../users.js";
 import { countLines } from "./bytes.js";
 import { count, withNumber } from "./numbers.js";
+import { Allocation } from "../memory.js";
 
 const END = 10;
 const CHUNK = 65_536;
@@ -44,15 +45,22 @@ async function from(input: ProgramInput, process: Process, { amount, inBytes }: 
 
 async function last(input: ProgramInput, process: Process, { amount, inBytes }: TailRange): Promise<void> {
   const kept: { readonly bytes: Uint8Array; readonly size: number }[] = [];
+  const memory = new Allocation(process);
   let total = 0;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     if (amount === 0) continue;
     const size = inBytes ? bytes.length : countLines(bytes);
+    memory.grow(bytes.length);
     kept.push({ bytes: Uint8Array.from(bytes), size });
     total += size;
     // one newline more, as the one before the first printed line is needed too
-    while (total - kept[0].size > amount) total -= (kept.shift() as (typeof kept)[number]).size;
+    while (total - kept[0].size > amount) {
+      const [oldest] = kept.splice(0, 1);
+      total -= oldest.size;
+      memory.grow(-oldest.bytes.length);
+    }
   }
+  memory.free();
   const rest = Buffer.concat(kept.map((one) => one.bytes));
   if (inBytes) return process.stdout.write(rest.subarray(Math.max(0, rest.length - amount)));
   let at = rest.length;

@@ -25,7 +25,7 @@ export const uniq: Program = async (process) => {
     return out.add(`${options.has("c") ? `${String(lines).padStart(7)} ` : ""}${first}${end}`);
   };
   const isPlain = fields === 0 && chars === 0 && width === undefined && !options.has("i");
-  for await (const group of groupsOf(inputNeeded(process, source), end))
+  for await (const group of groupsOf(process, inputNeeded(process, source), end))
     for (const line of group.lines) {
       const next = isPlain ? line : keyOf(line);
       if (next !== key) {

@@ -53,6 +53,7 @@ export function fakeContainers({ clock, work, programs, natures = {}, wake }: Fa
     const task = run([...(config.command ?? ["serve"]), ...(config.args ?? [])], writing(config.stdout), writing(config.stderr));
     return {
       exited: task.exited,
+      isOomKilled: false,
       rest: () => kernel.rest(),
       minds: (signal) => kernel.minds(signal),
       signal: (signal) => task.signal(signal),

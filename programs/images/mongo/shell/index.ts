@@ -183,7 +183,7 @@ async function work(process: Process, options: MongoshOptions, client: MongoClie
   if (scripts.length > 0) return 0;
   if (input?.terminal) await shell.typed(input as Descriptor & { readonly terminal: Terminal });
   else {
-    const lines = (await allOf(process.stdin)).toString().split("\n");
+    const lines = (await allOf(process, process.stdin)).toString().split("\n");
     await shell.lines(async () => lines.shift());
   }
   return 0;

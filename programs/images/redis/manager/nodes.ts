@@ -1,6 +1,6 @@
 /** What `redis-cli --cluster` knows of the nodes that it talks to. Source: clusterManagerNodeLoadInfo and its neighbours in redis-cli.c. */
 import type { Process } from "../../../program.js";
-import { takeLine } from "../../../shell/streams.js";
+import { readLine } from "../../../shell/streams.js";
 import { RedisClient, RedisConnectionError } from "../client.js";
 import { readNodesFile, type StoredNode } from "../cluster/nodesfile.js";
 import { rangesByOwner, SLOTS } from "../cluster/slots.js";
@@ -64,7 +64,7 @@ export class ClusterManager {
   /** The next line of standard input. */
   async question(text: string): Promise<string> {
     await this.print(text);
-    const line = await takeLine(this.process.stdin);
+    const line = await readLine(this.process, this.process.stdin);
     if (!line) throw new ManagerError("");
     return line.toString().trimEnd();
   }

@@ -1,5 +1,5 @@
 import type { ProgramInput } from "../../../program.js";
-import { allOf, inputFromChunks, take } from "../../streams.js";
+import { take } from "../../streams.js";
 import { BLOCK, kindOf, type Member, type MemberHeader, paddingOf, readHeader } from "./member.js";
 
 /** The input is no tar file, or ends too early. */
@@ -11,7 +11,11 @@ const LONGEST_EXTRA = 1024 * 1024;
 const early = (): never => {
   throw new ArchiveError("short read");
 };
-const whole = (input: ProgramInput, length: number): Promise<Buffer> => allOf(inputFromChunks(take(input, length, early)));
+async function whole(input: ProgramInput, length: number): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  for await (const bytes of take(input, length, early)) chunks.push(bytes);
+  return Buffer.concat(chunks);
+}
 async function skip(input: ProgramInput, length: number): Promise<void> {
   for await (const _ of take(input, length, early));
 }

@@ -7,6 +7,7 @@ import { onDisk } from "../../sizes.js";
 import { groupsOf, nameIn, usersOf } from "../../users.js";
 import { lastName, parentOf } from "../copying.js";
 import type { FindEntry } from "./tests.js";
+import { checkedWidth } from "../../text/numbers.js";
 
 const HALF_A_YEAR = (3600 * 24 * 365 * 1000) / 2;
 const LETTERS: Readonly<Record<Stat["kind"], string>> = { file: "f", directory: "d", link: "l" };
@@ -55,7 +56,7 @@ export function printing(process: Process, format: string): (file: FindEntry) =>
       const [escaped, left, width, letter, plain, name] = groups;
       if (escaped !== undefined) return escaped.length === 3 ? String.fromCharCode(Number.parseInt(escaped, 8)) : (ESCAPES[escaped] ?? all);
       const text = name === undefined ? time(file.stat.modified, plain === undefined ? letter : "") : parts[name]?.(file);
-      return text === undefined ? all : left ? String(text).padEnd(Number(width)) : String(text).padStart(Number(width));
+      return text === undefined ? all : left ? String(text).padEnd(checkedWidth(Number(width))) : String(text).padStart(checkedWidth(Number(width)));
     });
 }
 

@@ -75,7 +75,7 @@ export const source: ShellBuiltin = async (shell, args) => {
   const path = [...folders, name].find((candidate) => files.kind(candidate) === "file") ?? name;
   let text: string;
   try {
-    text = decode(await allOf(inputOf(shell.process, path)));
+    text = decode(await allOf(shell.process, inputOf(shell.process, path)));
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     if (shell.isBash) {

@@ -3,6 +3,7 @@ import { decode } from "../bytes.js";
 import { shown } from "../trace.js";
 import type { ShellBuiltin } from "./index.js";
 import { optionsOf, readUpTo } from "./read.js";
+import { Allocation, ENTRY_OVERHEAD } from "../../memory.js";
 
 const DEFAULT_QUANTUM = 5000;
 
@@ -25,6 +26,7 @@ export const mapped: ShellBuiltin = async (shell, args) => {
   const end = delimiter === undefined ? 10 : (Buffer.from(delimiter)[0] ?? 0);
   // with an origin, the other elements stay
   const lines = new Map(options.has("O") ? shell.variables.find(name)?.items : []);
+  const memory = new Allocation(shell.process);
   for (let read = 0; read < skipped + most; read++) {
     const { text, status } = await readUpTo(shell, source, { end, most: Number.POSITIVE_INFINITY });
     if (text === "" && status !== 0) break;
@@ -32,9 +34,11 @@ export const mapped: ShellBuiltin = async (shell, args) => {
     if (at < 0) continue;
     const line = options.has("t") || status !== 0 ? text : text + decode(Uint8Array.of(end));
     if (call !== undefined && (at + 1) % quantum === 0) await shell.evaluate(`${call} ${origin + at} ${shown(line, "bash")}`);
+    memory.grow(ENTRY_OVERHEAD + line.length);
     lines.set(String(origin + at), line);
     if (status !== 0) break;
   }
+  memory.free();
   shell.variables.setItems(name, lines);
   return 0;
 };

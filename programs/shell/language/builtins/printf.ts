@@ -1,12 +1,10 @@
 import type { Process } from "../../../program.js";
 import { strftime, zoneOf } from "../../dates.js";
-import { formatNumber } from "../../text/format.js";
+import { formatNumber, WIDEST } from "../../text/format.js";
 import { encode } from "../bytes.js";
 import type { Dialect, Each } from "../dialect.js";
 import { unescaped } from "../escapes.js";
 
-/** Larger widths are an error. */
-const WIDEST = 1_000_000;
 /** A directive after a percent sign; without a letter it is invalid. */
 const DIRECTIVE = /%(?:%|(\(([^)]*)\)T)|([-+ #0]*)(\*|\d+)?(?:\.(\*|-?\d*))?(?:hh|h|ll|l|j|z|t|L|q(?=[diouxX]))*([diouxXeEfFgGaAcsbq])?)/g;
 
@@ -99,7 +97,7 @@ export function printed(format: string, args: readonly string[], dialect: Dialec
 
 /** Widths count bytes. */
 function padded(text: string, flags: string, width = 0): string {
-  const gap = " ".repeat(Math.max(0, Math.abs(width) - encode(text).length));
+  const gap = " ".repeat(Math.max(0, Math.min(WIDEST, Math.abs(width)) - encode(text).length));
   return flags.includes("-") || width < 0 ? text + gap : gap + text;
 }
 

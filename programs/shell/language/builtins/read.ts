@@ -7,6 +7,8 @@ import type { Shell } from "../shell.js";
 import { isName } from "../variables.js";
 import type { ShellBuiltin } from "./index.js";
 import { setElement } from "./variables.js";
+import { Allocation } from "../../memory.js";
+import { OutOfMemory } from "../../../errors.js";
 
 /** The longest line that is accepted. */
 const LONGEST = 16 * 1024 * 1024;
@@ -29,9 +31,12 @@ interface ReadLimits {
 /** Reads up to a byte, or this many bytes, and leaves the rest for other readers. */
 export async function readUpTo(shell: Shell, source: ByteSource, { end, most, timer }: ReadLimits): Promise<InputLine> {
   const chunks: Uint8Array[] = [];
-  const done = (status: number): InputLine => ({ text: decode(Buffer.concat(chunks)), status });
-  let size = 0;
-  while (size < most) {
+  const memory = new Allocation(shell.process);
+  const done = (status: number): InputLine => {
+    memory.free();
+    return { text: decode(Buffer.concat(chunks)), status };
+  };
+  while (memory.size < most) {
     let stop = (): void => {};
     const taken = new Promise<{ readonly bytes: Uint8Array | undefined }>((resolve) => {
       stop = source.take((bytes) => resolve({ bytes }));
@@ -43,15 +48,15 @@ export async function readUpTo(shell: Shell, source: ByteSource, { end, most, ti
     }
     const { bytes } = next;
     if (!bytes) return done(1);
-    const room = bytes.subarray(0, most - size);
+    const room = bytes.subarray(0, most - memory.size);
     const at = room.indexOf(end);
     const length = at < 0 ? room.length : at;
     const used = at < 0 ? length : at + 1;
     if (used < bytes.length) source.untake(bytes.subarray(used));
     chunks.push(bytes.subarray(0, length));
     if (at >= 0) return done(0);
-    size += length;
-    if (size > LONGEST) throw new ShellError("out of memory");
+    memory.grow(length);
+    if (memory.size > LONGEST) throw new OutOfMemory();
   }
   return done(0);
 }

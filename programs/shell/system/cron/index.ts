@@ -119,7 +119,7 @@ export const crontab: Program = async (process) => {
     const [source] = options.rest;
     if (source === undefined) throw new CommandError("missing operand");
     const input = inputOf(process, source);
-    files.write(path, await allOf(input), { mode: 0o600 });
+    files.write(path, await allOf(process, input), { mode: 0o600 });
     input.close();
   }
   return 0;

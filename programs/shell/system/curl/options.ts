@@ -21,7 +21,7 @@ async function dataOf(process: Process, option: string, text: string): Promise<B
     return Buffer.from(`${name}${name ? "=" : ""}${encodeURIComponent(value)}`);
   }
   if (option === "data-raw" || !text.startsWith("@")) return Buffer.from(text);
-  const bytes = await allOf(inputOf(process, text.slice(1)));
+  const bytes = await allOf(process, inputOf(process, text.slice(1)));
   return option === "data-binary" ? bytes : Buffer.from(bytes.toString("latin1").replace(/[\r\n\0]/g, ""), "latin1");
 }
 
@@ -80,7 +80,7 @@ export async function questionOf(process: Process, options: CommandOptions, text
   const upload = options.value("T");
   let body: Buffer | undefined = parts.length > 0 ? Buffer.concat(parts.flatMap((part, i) => (i === 0 ? [part] : [Buffer.from("&"), part]))) : undefined;
   if (json !== undefined) body = await dataOf(process, "data-binary", json);
-  if (upload !== undefined) body = await allOf(inputOf(process, upload));
+  if (upload !== undefined) body = await allOf(process, inputOf(process, upload));
   if (options.has("G") && body) {
     url.search += `${url.search === "" ? "?" : "&"}${body}`;
     body = undefined;

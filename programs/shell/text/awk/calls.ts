@@ -7,7 +7,7 @@ import type { ExpressionCompiler } from "./compiler.js";
 import { BUILTINS } from "./functions.js";
 import { partsOf } from "./record.js";
 import type { AwkExpression, AwkTarget } from "./tree.js";
-import { arrayOf, type AwkValue, InputText, put, scalarOf } from "./values.js";
+import { arrayOf, type AwkValue, InputText, scalarOf } from "./values.js";
 
 type AwkCall = Extract<AwkExpression, { kind: "call" }>;
 const RECORD: AwkTarget = { kind: "field", of: { kind: "constant", value: 0 } };
@@ -74,7 +74,7 @@ function split(compiler: ExpressionCompiler, [text, into, separator]: readonly A
     const parts = partsOf(machine.popText(), by instanceof Regex ? by : machine.text(by as AwkValue));
     const array = arrayOf(cell(machine));
     array.clear();
-    for (const [i, part] of parts.entries()) put(array, String(i + 1), new InputText(part));
+    for (const [i, part] of parts.entries()) machine.put(array, String(i + 1), new InputText(part));
     machine.push(parts.length);
   });
 }

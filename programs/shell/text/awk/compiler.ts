@@ -4,7 +4,7 @@ import type { AwkInstruction, AwkMachine } from "./machine.js";
 import { binary, unary } from "./operators.js";
 import { indexOf } from "./record.js";
 import type { AwkExpression, AwkFunction, AwkTarget } from "./tree.js";
-import { arrayOf, type AwkValue, type AwkVariable, type InputText, isTrue, put, scalarOf, toNumber, Untyped } from "./values.js";
+import { arrayOf, type AwkValue, type AwkVariable, type InputText, isTrue, scalarOf, toNumber, Untyped } from "./values.js";
 
 /** A position in the steps that is set later. */
 export interface Label {
@@ -197,10 +197,10 @@ export class ExpressionCompiler {
         const [array, key] = [arrayOf(cell(machine)), machine.stack.at(-1) as string];
         const value = array.get(key);
         // in awk, reading an element creates it
-        if (value === undefined && !array.has(key)) put(array, key, undefined);
+        if (value === undefined && !array.has(key)) machine.put(array, key, undefined);
         return value;
       },
-      store: (machine, value) => put(arrayOf(cell(machine)), machine.pop() as string, value),
+      store: (machine, value) => machine.put(arrayOf(cell(machine)), machine.pop() as string, value),
     };
   }
 

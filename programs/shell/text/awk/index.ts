@@ -85,7 +85,7 @@ class Operands implements MainInput {
     const input = await attempt(this.machine.process, path, () => inputOf(this.machine.process, path));
     this.hasFailed ||= !input;
     if (!input) return false;
-    this.reader = new RecordReader(input);
+    this.reader = new RecordReader(this.machine.process, input);
     this.close = input.close;
     this.machine.cell("FILENAME").value = path === "-" ? "" : fromWord(path);
     this.machine.cell("FNR").value = 0;

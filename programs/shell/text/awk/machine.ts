@@ -5,7 +5,8 @@ import { fromWord, toWord } from "../bytes.js";
 import { Regex } from "../regex.js";
 import { RecordFields } from "./record.js";
 import type { AwkStreams } from "./streams.js";
-import { type AwkValue, type AwkVariable, InputText, toNumber, toRegex, toText } from "./values.js";
+import { type AwkArray, type AwkValue, type AwkVariable, InputText, sizeOf, toNumber, toRegex, toText } from "./values.js";
+import { ENTRY_OVERHEAD, VariableMemory } from "../../memory.js";
 
 /** One step of a compiled program. It returns a promise when it has to wait. */
 export type AwkInstruction = (machine: AwkMachine) => void | Promise<void>;
@@ -46,6 +47,7 @@ export class AwkMachine {
   private readonly convfmt: AwkVariable;
   private readonly subsep: AwkVariable;
   private readonly frames: AwkFrame[] = [];
+  readonly memory: VariableMemory;
   private left = STEPS;
 
   constructor(
@@ -53,6 +55,7 @@ export class AwkMachine {
     readonly streams: AwkStreams,
     private readonly steps: readonly AwkInstruction[],
   ) {
+    this.memory = new VariableMemory(process, () => this.measure());
     const initial = {
       FS: " ",
       OFS: " ",
@@ -89,6 +92,17 @@ export class AwkMachine {
     const cell: AwkVariable = { value: undefined };
     this.globals.set(name, cell);
     return cell;
+  }
+
+  put(array: AwkArray, key: string, value: AwkValue): void {
+    array.set(key, value);
+    this.memory.wrote(ENTRY_OVERHEAD + key.length + sizeOf(value));
+  }
+
+  private measure(): number {
+    const cells = [...this.globals.values(), ...this.cells, ...this.frames.flatMap((frame) => frame.cells)];
+    // an array that was passed to a function is in several cells
+    return [...new Set(cells.map(({ value }) => value))].reduce((sum: number, value) => sum + sizeOf(value), 0);
   }
 
   /** Runs from a step until the program ends or stops. Returns a promise only when it must wait. */

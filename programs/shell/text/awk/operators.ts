@@ -1,8 +1,10 @@
 import { CommandError } from "../../options.js";
-import { LARGEST, TooLarge } from "../bytes.js";
+import { LARGEST } from "../bytes.js";
 import { RELATIONS } from "../order.js";
 import type { AwkInstruction, AwkMachine } from "./machine.js";
 import { type AwkValue, compare, isTrue, toNumber } from "./values.js";
+import { OutOfMemory } from "../../../errors.js";
+import { STRING_OVERHEAD } from "../../memory.js";
 
 const CALCULATIONS: Readonly<Record<string, (left: number, right: number) => number>> = {
   "+": (left, right) => left + right,
@@ -38,7 +40,8 @@ export function binary(operator: string): AwkInstruction {
 function join(machine: AwkMachine): void {
   const right = machine.popText();
   const text = machine.popText() + right;
-  if (text.length > LARGEST) throw new TooLarge();
+  if (text.length > LARGEST) throw new OutOfMemory();
+  machine.memory.wrote(STRING_OVERHEAD + Math.min(right.length, text.length - right.length));
   machine.push(text);
 }
 

@@ -1,4 +1,4 @@
-import { formatNumber, padded } from "../format.js";
+import { formatNumber, padded, WIDEST } from "../format.js";
 import { toNumber, type AwkValue } from "./values.js";
 
 const SPEC = /%([-+ #0]*)(\d+|\*)?(?:\.(\d+|\*)?)?[hlLqjzt]*([\s\S])/g;
@@ -12,7 +12,7 @@ export function formatValues(format: string, values: readonly AwkValue[], text: 
     const take = (part: string | undefined): number => (part === "*" ? Math.trunc(toNumber(values[at++])) : Number(part ?? 0));
     const [wide, places] = [take(width), take(precision)];
     const marks = wide < 0 ? `${flags}-` : flags;
-    const size = Math.min(Math.abs(wide), 1_000_000);
+    const size = Math.min(Math.abs(wide), WIDEST);
     if (type === "c" || type === "s") {
       const value = values[at++];
       const whole = type === "c" ? (typeof value === "number" ? String.fromCharCode(value & 255) : text(value).slice(0, 1)) : text(value);

@@ -1,14 +1,22 @@
-import type { ProgramInput } from "../../../program.js";
-import { fromBytes, LARGEST, TooLarge } from "../bytes.js";
+import type { Process, ProgramInput } from "../../../program.js";
+import { fromBytes, LARGEST } from "../bytes.js";
 import { toRegex } from "./values.js";
+import { Allocation } from "../../memory.js";
+import { OutOfMemory } from "../../../errors.js";
 
 /** Splits an input into records, by the present value of RS. */
 export class RecordReader {
   private text = "";
   private at = 0;
   private isOver = false;
+  private readonly memory: Allocation;
 
-  constructor(private readonly input: ProgramInput) {}
+  constructor(
+    process: Process,
+    private readonly input: ProgramInput,
+  ) {
+    this.memory = new Allocation(process);
+  }
 
   /** The next record, if it has been read already. */
   take(separator: string): string | undefined {
@@ -32,13 +40,17 @@ export class RecordReader {
   async next(separator: string): Promise<string | undefined> {
     for (;;) {
       const record = this.take(separator);
-      if (record !== undefined || this.isOver) return record;
+      if (record !== undefined || this.isOver) {
+        this.memory.free();
+        return record;
+      }
       const bytes = await this.input.read();
       if (!bytes) this.isOver = true;
       else {
         this.text = this.text.slice(this.at) + fromBytes(bytes);
         this.at = 0;
-        if (this.text.length > LARGEST) throw new TooLarge();
+        this.memory.resize(this.text.length);
+        if (this.text.length > LARGEST) throw new OutOfMemory();
       }
     }
   }

@@ -1,6 +1,7 @@
 import { CommandError } from "../../options.js";
-import { LARGEST, TooLarge } from "../bytes.js";
+import { LARGEST } from "../bytes.js";
 import { type AwkValue, type AwkVariable, InputText, toNumber, toRegex, toText } from "./values.js";
+import { OutOfMemory } from "../../../errors.js";
 
 /** More fields than any line has. */
 const MOST_FIELDS = 1_000_000;
@@ -44,7 +45,7 @@ export class RecordFields {
       this.text = this.split()
         .map((value) => toText(value, format))
         .join(toText(OFS.value as AwkValue, format));
-      if (this.text.length > LARGEST) throw new TooLarge();
+      if (this.text.length > LARGEST) throw new OutOfMemory();
       this.isStale = false;
     }
     return this.text;

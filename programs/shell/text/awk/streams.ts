@@ -84,7 +84,7 @@ export class AwkStreams {
   private fileToRead(name: string): OpenStream<RecordReader> {
     const file = inputOf(this.process, toWord(name));
     return {
-      end: new RecordReader(file),
+      end: new RecordReader(this.process, file),
       async close() {
         file.close();
         return 0;
@@ -112,7 +112,7 @@ export class AwkStreams {
     end.hold();
     const child = this.start(command, { 1: writer });
     return {
-      end: new RecordReader(readerOf(this.process, end.source as ByteSource)),
+      end: new RecordReader(this.process, readerOf(this.process, end.source as ByteSource)),
       close: async () => {
         end.release();
         return this.process.until(child.exited);

@@ -1,16 +1,16 @@
 import { memoize } from "../../memoize.js";
 import { CommandError } from "../../options.js";
-import { TooLarge } from "../bytes.js";
 import { formatNumber } from "../format.js";
 import { compareValues } from "../order.js";
 import { Regex } from "../regex.js";
+import { ENTRY_OVERHEAD, STRING_OVERHEAD, textSize } from "../../memory.js";
 
 /** A text from outside the program: it is compared as a number when it looks like one. */
 export class InputText {
   constructor(readonly text: string) {}
 }
 export type AwkValue = number | string | InputText | undefined;
-type AwkArray = Map<string, AwkValue>;
+export type AwkArray = Map<string, AwkValue>;
 
 /** A variable that was passed to a function before it is known whether it is an array. */
 export class Untyped {
@@ -20,8 +20,6 @@ export interface AwkVariable {
   value: AwkValue | AwkArray | Untyped;
 }
 
-/** More elements than a useful program needs. */
-const MOST_ELEMENTS = 2_000_000;
 const NUMBER = /^[ \t\n\r\f\v]*([-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?)/;
 const WHOLE_NUMBER = /^[ \t\n\r\f\v]*[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?[ \t\n\r\f\v]*$/;
 
@@ -65,9 +63,13 @@ export function arrayOf(cell: AwkVariable): AwkArray {
   return array;
 }
 
-export function put(array: AwkArray, key: string, value: AwkValue): void {
-  array.set(key, value);
-  if (array.size > MOST_ELEMENTS) throw new TooLarge();
+/** The memory of a value, or of an array with its elements. */
+export function sizeOf(value: AwkVariable["value"]): number {
+  if (typeof value === "string") return textSize(value);
+  if (value instanceof InputText) return value.text.length + STRING_OVERHEAD;
+  let size = 0;
+  if (value instanceof Map) for (const [key, element] of value) size += ENTRY_OVERHEAD + key.length + sizeOf(element);
+  return size;
 }
 
 /** A text as a regular expression. */

@@ -162,7 +162,7 @@ class Bc {
 export const bc: Program = failingWith(1, async (process) => {
   const options = readOptions(process.args, "q,quiet l,mathlib swi");
   const work = new Bc(process, options.has("l"));
-  for (const path of options.rest) if (await work.run((await allOf(inputNeeded(process, path))).toString("latin1"))) return 0;
-  await work.run((await allOf(process.stdin)).toString("latin1"));
+  for (const path of options.rest) if (await work.run((await allOf(process, inputNeeded(process, path))).toString("latin1"))) return 0;
+  await work.run((await allOf(process, process.stdin)).toString("latin1"));
   return 0;
 });

@@ -10,6 +10,7 @@ import { count } from "../numbers.js";
 import { normal } from "./normal.js";
 import { changes } from "./script.js";
 import { unified } from "./unified.js";
+import { Allocation } from "../../memory.js";
 
 /** How many lines are handled before other work gets its turn. */
 const AT_ONCE = 16_384;
@@ -18,6 +19,8 @@ const NOTHING: Lines = { lines: [], isWhole: true };
 class Diff {
   private readonly out: BufferedOutput;
   private readonly isGnu: boolean;
+  /** The two files that are being compared. */
+  private readonly memory: Allocation;
   /** The command line that GNU repeats before the differences of each file in a folder. */
   private readonly command: string;
 
@@ -25,6 +28,7 @@ class Diff {
     private readonly process: Process,
     private readonly options: CommandOptions,
   ) {
+    this.memory = new Allocation(process);
     this.out = new BufferedOutput(process.stdout);
     this.isGnu = isGnu(process.files);
     this.command = process.args.filter((word, i) => i === 0 || word.startsWith("-")).join(" ");
@@ -75,6 +79,7 @@ class Diff {
 
   private async files(one: string, other: string, isBelow = false): Promise<boolean> {
     const { has, value, values } = this.options;
+    this.memory.free();
     const [first, second] = [await this.read(one), await this.read(other)];
     const found = await changes(await this.keys(first), await this.keys(second), () => this.process.turn());
     const isSame = found.length === 0;
@@ -121,7 +126,7 @@ class Diff {
   private async read(path: string): Promise<Lines> {
     if (path === "/dev/null" || (this.options.has("N") && path !== "-" && this.process.files.kind(path) === undefined)) return NOTHING;
     const input = inputOf(this.process, path);
-    const text = await readLines(input);
+    const text = await readLines(this.process, input, "\n", this.memory);
     input.close();
     return text;
   }

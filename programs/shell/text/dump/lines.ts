@@ -1,5 +1,6 @@
 import type { Process } from "../../../program.js";
 import { eachFile, BufferedOutput } from "../bytes.js";
+import { Allocation, STRING_OVERHEAD } from "../../memory.js";
 
 interface Dump {
   readonly width: number;
@@ -17,6 +18,7 @@ interface Dump {
 /** Shows all inputs as one, with a fixed number of bytes on each line. */
 export async function dump(process: Process, paths: readonly string[], { width, skip, most, isVerbose, line, after = "\n", end }: Dump): Promise<number> {
   const out = new BufferedOutput(process.stdout);
+  const memory = new Allocation(process);
   let left = Buffer.alloc(0);
   let [offset, toSkip, toShow] = [0, skip, most];
   let last: Buffer | undefined;
@@ -37,6 +39,8 @@ export async function dump(process: Process, paths: readonly string[], { width, 
       const wanted = bytes.subarray(skipped, skipped + Math.min(toShow, bytes.length));
       toShow -= wanted.length;
       left = Buffer.concat([left, wanted]);
+      // each byte of a line becomes a short string
+      memory.resize(Math.min(left.length, width) * STRING_OVERHEAD);
       let at = 0;
       for (; at + width <= left.length; at += width) {
         const wait = show(left.subarray(at, at + width));

@@ -8,7 +8,7 @@ import { visible } from "./units.js";
 /** `-r`: turns the output of `xxd` into bytes again. */
 function back(process: Process, paths: readonly string[], isPlain: boolean): Promise<number> {
   return eachFile(process, paths.slice(0, 1), async (input) => {
-    for await (const { lines } of groupsOf(input))
+    for await (const { lines } of groupsOf(process, input))
       for (const line of lines) {
         // two spaces separate the numbers from the characters
         const digits = isPlain ? line : line.replace(/^[^:]*:\s*/, "").replace(/ {2}.*$/s, "");

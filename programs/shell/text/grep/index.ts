@@ -6,6 +6,7 @@ import { isGnu } from "../../users.js";
 import { BufferedOutput, fromWord, groupsOf } from "../bytes.js";
 import type { RegexMatch } from "../regex.js";
 import { type GrepSearch, readSearch } from "./options.js";
+import { Allocation, STRING_OVERHEAD } from "../../memory.js";
 
 const STDIN = "(standard input)";
 /** The deepest folder that is searched. */
@@ -110,8 +111,9 @@ class Grep {
     const prefix = (number: number, mark: string): string =>
       (this.hasNames ? name + colours.mark(mark) : "") + (numbers ? colours.number(String(number)) + colours.mark(mark) : "");
     const earlier: string[] = [];
+    const context = new Allocation(this.process);
     let [number, found, trailing, shown] = [0, 0, 0, 0];
-    reading: for await (const { lines } of groupsOf(input, end)) {
+    reading: for await (const { lines } of groupsOf(this.process, input, end)) {
       for (const line of lines) {
         await this.process.turn();
         number++;
@@ -127,6 +129,7 @@ class Grep {
           if ((before > 0 || after > 0) && this.hasPrinted && number - earlier.length > shown + 1) await this.out.add(`${colours.mark("--")}\n`);
           for (let i = earlier.length; i > 0; i--) await this.out.add(prefix(number - i, "-") + earlier[earlier.length - i] + end);
           earlier.length = 0;
+          context.free();
           await this.out.add(prefix(number, ":") + (inverts ? line : painted(this.search, line)) + end);
           this.hasPrinted = true;
           trailing = after;
@@ -137,12 +140,14 @@ class Grep {
           await this.out.add(prefix(number, "-") + line + end);
         } else if (found < most && before > 0) {
           earlier.push(line);
-          if (earlier.length > before) earlier.shift();
+          context.grow(line.length + STRING_OVERHEAD);
+          if (earlier.length > before) context.grow(-(earlier.shift() as string).length - STRING_OVERHEAD);
         }
         if (found >= most && trailing === 0) break reading;
       }
       await this.out.flush();
     }
+    context.free();
     if (has("c") && !has("q") && !has("l") && !has("L")) await this.out.add(`${this.hasNames ? name + colours.mark(":") : ""}${found}\n`);
     if (!has("q") && (has("l") ? found > 0 : has("L") && found === 0)) {
       await this.out.add(`${name}\n`);

@@ -2,7 +2,6 @@ import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../program.js";
 import { UsageError } from "../../options.js";
 import { inputOf } from "../../streams.js";
-import { TooLarge } from "../bytes.js";
 import { Halt } from "./builtins.js";
 import { JqEvaluator } from "./evaluate.js";
 import { pieces } from "./inputs.js";
@@ -10,6 +9,9 @@ import { type JqJson, JsonError, type JsonLayout, JsonReader, write } from "./js
 import { isTrue, JqError } from "./operators.js";
 import { type JqOptions, readJqOptions } from "./options.js";
 import { FilterError, FilterParser } from "./parse.js";
+
+/** An estimate of the memory that one character of JSON needs when it is parsed. */
+const PARSED_BYTES = 8;
 
 class Jq {
   private code = 0;
@@ -40,8 +42,10 @@ class Jq {
     try {
       if (!has("n") || isWhole)
         for await (const piece of this.texts()) {
-          if (isWhole) text += piece;
-          else await this.each(piece);
+          if (isWhole) {
+            this.process.allocate(piece.length * PARSED_BYTES);
+            text += piece;
+          } else await this.each(piece);
         }
       if (isWhole) this.read(text);
       if (has("n")) await this.work(null);
@@ -64,7 +68,7 @@ class Jq {
       try {
         const input = inputOf(this.process, path);
         this.path = path === "-" ? "<stdin>" : path;
-        yield* pieces(input);
+        yield* pieces(this.process, input);
         input.close();
       } catch (error) {
         if (!(error instanceof SystemError)) throw error;
@@ -132,7 +136,6 @@ export const jq: Program = async (process) => {
     if (error instanceof FilterError)
       return complain(`${error.message}${error.message.includes(", line") ? "" : `, line 1:\n${filter}`}\njq: 1 compile error`, 3);
     if (error instanceof RangeError) return complain("the filter calls itself too often", 5);
-    if (error instanceof TooLarge) return complain(error.message, 5);
     if (!(error instanceof UsageError)) throw error;
     return complain(`${error.message}\n${HELP.trimEnd()}`, 2);
   }

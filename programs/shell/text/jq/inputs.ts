@@ -1,13 +1,17 @@
-import type { ProgramInput } from "../../../program.js";
-import { LARGEST, TooLarge } from "../bytes.js";
+import type { Process, ProgramInput } from "../../../program.js";
+import { LARGEST } from "../bytes.js";
+import { Allocation } from "../../memory.js";
+import { OutOfMemory } from "../../../errors.js";
 
 /** Splits a stream of values after complete ones, so that each is handled as soon as it arrives. */
-export async function* pieces(input: ProgramInput): AsyncGenerator<string> {
+export async function* pieces(process: Process, input: ProgramInput): AsyncGenerator<string> {
   const decoder = new TextDecoder("utf-8", { ignoreBOM: false });
   let [text, at, depth, isInString]: [string, number, number, boolean] = ["", 0, 0, false];
+  const memory = new Allocation(process);
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     text += decoder.decode(bytes, { stream: true });
-    if (text.length > LARGEST) throw new TooLarge();
+    memory.resize(text.length);
+    if (text.length > LARGEST) throw new OutOfMemory();
     let end = 0;
     for (; at < text.length; at++) {
       const char = text[at];
@@ -24,6 +28,7 @@ export async function* pieces(input: ProgramInput): AsyncGenerator<string> {
     text = text.slice(end);
     at -= end;
   }
+  memory.free();
   text += decoder.decode();
   if (text !== "") yield text;
 }

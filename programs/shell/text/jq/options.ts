@@ -40,7 +40,7 @@ export async function readJqOptions(process: Process): Promise<JqOptions> {
     throw new UsageError(text);
   };
   const known = (name: string): string => rulesOf(OPTIONS).get(name)?.name ?? fail("Unknown arguments");
-  const file = async (path: string): Promise<string> => (await allOf(inputOf(process, path))).toString();
+  const file = async (path: string): Promise<string> => (await allOf(process, inputOf(process, path))).toString();
   while (left.length > 0) {
     const word = left.shift() as string;
     const name = word.slice(2);

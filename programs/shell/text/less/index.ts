@@ -8,6 +8,7 @@ import { groupsOf, LARGEST } from "../bytes.js";
 import { printFiles } from "../cat.js";
 import { fromRegexText } from "../editors/find.js";
 import { LessPager } from "./pager.js";
+import { STRING_OVERHEAD } from "../../memory.js";
 
 const OPTIONS = "F,quit-if-one-screen R,RAW-CONTROL-CHARS X,no-init S,chop-long-lines N,LINE-NUMBERS i,ignore-case I EMmhernsf~";
 
@@ -15,8 +16,10 @@ async function load(process: Process, inputs: readonly ReturnType<typeof inputOf
   let size = 0;
   for (const input of inputs)
     try {
-      for await (const { lines } of groupsOf(input)) {
-        for (const line of lines) size += line.length + 1;
+      for await (const { lines } of groupsOf(process, input)) {
+        const added = lines.reduce((sum, line) => sum + line.length + 1, 0);
+        process.allocate(added + lines.length * STRING_OVERHEAD);
+        size += added;
         const isEnough = pager.add(lines.map(fromRegexText));
         if (isEnough) await process.until(isEnough);
         // no more fits

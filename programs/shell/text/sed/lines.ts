@@ -56,7 +56,7 @@ export class LineSource {
           this.nextPath = path;
           const input = inputOf(this.process, path);
           this.close = input.close;
-          this.groups = groupsOf(input, this.end);
+          this.groups = groupsOf(this.process, input, this.end);
         }
         const { value, done } = await this.groups.next();
         if (!done) {

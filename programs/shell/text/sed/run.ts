@@ -1,16 +1,17 @@
-import { SystemError } from "../../../errors.js";
+import { OutOfMemory, SystemError } from "../../../errors.js";
 import type { Process } from "../../../program.js";
 import { CommandError } from "../../options.js";
 import { inputOf } from "../../streams.js";
-import { allLines, fromWord, LARGEST, TooLarge } from "../bytes.js";
+import { eachLine, fromWord, LARGEST } from "../bytes.js";
 import type { Regex } from "../regex.js";
 import type { LineSource } from "./lines.js";
 import { listed, type SedFiles, type SedOutput } from "./output.js";
 import { replace } from "./replace.js";
 import type { FileAction, SedAddress, SedCommand, Substitution, TextAction } from "./script.js";
+import { STRING_OVERHEAD, textSize, VariableMemory } from "../../memory.js";
 
 function joined(one: string, other: string): string {
-  if (one.length + other.length > LARGEST) throw new TooLarge();
+  if (one.length + other.length > LARGEST) throw new OutOfMemory();
   return `${one}\n${other}`;
 }
 
@@ -28,6 +29,9 @@ const CHANGES: Readonly<Record<"g" | "G" | "h" | "H" | "x" | "z", (pattern: stri
 export class Sed {
   private pattern = "";
   private hold = "";
+  /** The length of both before the last command. */
+  private length = 0;
+  private readonly memory: VariableMemory;
   /** Output for the end of the cycle, from `a` and `r`. */
   private queue: (TextAction | FileAction)[] = [];
   private lastRegex: Regex | undefined;
@@ -42,7 +46,14 @@ export class Sed {
     private readonly files: SedFiles,
     private readonly out: SedOutput,
   ) {
+    this.memory = new VariableMemory(process, () => textSize(this.pattern) + textSize(this.hold));
     for (const { from, index, to } of script.commands) if (from?.kind === "line" && from.line === 0 && to?.kind === "regex") this.ranges.set(index, undefined);
+  }
+
+  private countGrowth(): void {
+    const length = this.pattern.length + this.hold.length;
+    if (length > this.length) this.memory.wrote(STRING_OVERHEAD + length - this.length);
+    this.length = length;
   }
 
   /** Returns the exit code when the script sets one. */
@@ -73,6 +84,7 @@ export class Sed {
     const { commands } = this.script;
     let hasReplaced = false;
     for (let at = 0; at < commands.length; at++) {
+      this.countGrowth();
       const command = commands[at];
       const { action } = command;
       if (command.from ? (await this.selects(command)) === command.isInverse : command.isInverse) {
@@ -159,7 +171,7 @@ export class Sed {
   private async substitute(substitution: Substitution): Promise<boolean> {
     const result = replace(this.pattern, this.used(substitution.regex), substitution)?.text;
     if (result === undefined) return false;
-    if (result.length > LARGEST) throw new TooLarge();
+    if (result.length > LARGEST) throw new OutOfMemory();
     this.pattern = result;
     if (substitution.prints) await this.print(result);
     if (substitution.file !== undefined) await this.writeTo(substitution.file);
@@ -212,7 +224,7 @@ export class Sed {
       if ("text" in action) await this.out.text(action.text);
       else
         try {
-          for (const line of await allLines(inputOf(this.process, action.file))) await this.out.text(`${line}\n`);
+          for await (const line of eachLine(this.process, inputOf(this.process, action.file))) await this.out.text(`${line}\n`);
         } catch (error) {
           // a missing file counts as empty
           if (!(error instanceof SystemError)) throw error;

@@ -3,8 +3,9 @@ import { complain, failingWith } from "../../complain.js";
 import { readOptions, UsageError } from "../../options.js";
 import { outputOf } from "../../streams.js";
 import { isGnu } from "../../users.js";
-import { allLines, BufferedOutput, eachFile, fromWord, LARGEST, TooLarge } from "../bytes.js";
+import { allLines, BufferedOutput, eachFile, fromWord } from "../bytes.js";
 import { keyOf, readKey, type SortValue, valueBy } from "./compare.js";
+import { STRING_OVERHEAD } from "../../memory.js";
 
 /** Lines are sorted by their indexes, which needs the least memory. */
 type LineComparison = (one: number, other: number) => number;
@@ -71,15 +72,14 @@ export const sort: Program = failingWith(2, async (process) => {
     byKeys(one, other) || (isStable || lines[one] === lines[other] ? 0 : lines[one] < lines[other] !== options.has("r") ? -1 : 1);
 
   const end = options.has("z") ? "\0" : "\n";
-  let size = 0;
   const code = await eachFile(process, options.rest, async (input) => {
-    for (const line of await allLines(input, end)) {
-      size += line.length + 1;
+    const added = await allLines(process, input, end);
+    process.allocate(added.length * values.filter((all) => all !== lines).length * STRING_OVERHEAD);
+    for (const line of added) {
       lines.push(line);
       for (const [i, all] of values.entries()) if (all !== lines) all.push(valuesBy[i](keys[i] ? keyOf(line, keys[i], separator) : line));
       if (lines.length % RUN === 0) await process.turn();
     }
-    if (size > LARGEST) throw new TooLarge();
   });
   if (code !== 0) return 2;
   if (options.has("c")) {

@@ -114,7 +114,7 @@ export const xargs: Program = async (process) => {
   const end = options.has("0") ? "\0" : options.has("d") ? unescaped(fromWord(options.value("d") as string)) : options.has("I") ? "\n" : undefined;
   const work = new Xargs(process, options);
   try {
-    await feed(work, end === undefined ? wordsOf(input) : partsOf(input, end), command, options);
+    await feed(work, end === undefined ? wordsOf(process, input) : partsOf(process, input, end), command, options);
     await work.rest();
     return work.code;
   } catch (error) {

@@ -1,4 +1,4 @@
-import type { ProgramInput } from "../../../program.js";
+import type { Process, ProgramInput } from "../../../program.js";
 import { UsageError } from "../../options.js";
 import { groupsOf } from "../bytes.js";
 
@@ -9,9 +9,9 @@ export interface XargsWord {
 }
 
 /** Splits the input into words at spaces, with quotes and backslashes. Error: UsageError. */
-export async function* wordsOf(input: ProgramInput): AsyncGenerator<XargsWord> {
+export async function* wordsOf(process: Process, input: ProgramInput): AsyncGenerator<XargsWord> {
   let [text, isWord, quote]: [string, boolean, string] = ["", false, ""];
-  for await (const { lines } of groupsOf(input))
+  for await (const { lines } of groupsOf(process, input))
     for (const line of lines) {
       const words: string[] = [];
       let joins = false;
@@ -46,6 +46,6 @@ export async function* wordsOf(input: ProgramInput): AsyncGenerator<XargsWord> {
 }
 
 /** Splits the input into lines, or at another character. */
-export async function* partsOf(input: ProgramInput, end: string): AsyncGenerator<XargsWord> {
-  for await (const { lines } of groupsOf(input, end)) for (const text of lines) yield { text, endsLine: true };
+export async function* partsOf(process: Process, input: ProgramInput, end: string): AsyncGenerator<XargsWord> {
+  for await (const { lines } of groupsOf(process, input, end)) for (const text of lines) yield { text, endsLine: true };
 }

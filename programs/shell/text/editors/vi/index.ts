@@ -18,7 +18,7 @@ export const vi: Program = async (process) => {
   );
   const [path] = options.rest;
   const editor = new ViEditor(editorFiles(process.files));
-  if (path === "-") editor.show(decode(await allOf(inputOf(process, "-"))));
+  if (path === "-") editor.show(decode(await allOf(process, inputOf(process, "-"))));
   else if (path !== undefined) editor.open(path);
   const own = tryCall(() => decode(process.files.read(`${process.env.get("HOME") ?? ""}/.vimrc`))) ?? "";
   for (const line of own.split("\n")) if (/^\s*:?\s*se(?:t|tlocal)?\s/.test(line)) editor.command(line.replace(/\s".*$/, ""));

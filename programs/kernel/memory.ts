@@ -1,0 +1,27 @@
+/** Memory accounting. Programs share the heap with the whole cluster, so they declare what they buffer, and an OOM killer ends those that take too much. */
+
+/** A container, as the OOM killer sees it. */
+export interface MemoryConsumer {
+  /** Must release the memory before it returns. */
+  oomKill(): void;
+}
+
+/** The memory of all containers of one runtime. */
+export class MemoryPool {
+  private readonly consumers = new Map<MemoryConsumer, number>();
+  private used = 0;
+
+  constructor(private readonly size = Number.POSITIVE_INFINITY) {}
+
+  /** Records what a container uses now. If the pool is exhausted, the largest consumers are killed, as on a Linux node. */
+  update(consumer: MemoryConsumer, bytes: number): void {
+    const growth = bytes - (this.consumers.get(consumer) ?? 0);
+    this.used += growth;
+    if (bytes > 0) this.consumers.set(consumer, bytes);
+    else this.consumers.delete(consumer);
+    while (growth > 0 && this.used > this.size) {
+      const [largest] = [...this.consumers].reduce((a, b) => (b[1] > a[1] ? b : a));
+      largest.oomKill();
+    }
+  }
+}

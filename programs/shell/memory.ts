@@ -1,0 +1,59 @@
+/** Helpers with which commands declare the memory that grows with their input. See `Process.allocate`. */
+import type { Process } from "../program.js";
+
+/** What V8 needs for a short string and the reference to it, in addition to its characters. */
+export const STRING_OVERHEAD = 40;
+/** The same for an entry of a Map, with its key and value. */
+export const ENTRY_OVERHEAD = 120;
+
+/** The size of a string in a variable. Measuring it also flattens it: until then, V8 keeps a node for every concatenation. */
+export const textSize = (text: string): number => Buffer.byteLength(text);
+
+/** The memory of one buffer. What is not freed earlier is freed when the process ends. */
+export class Allocation {
+  private bytes = 0;
+
+  constructor(private readonly process: Pick<Process, "allocate">) {}
+
+  get size(): number {
+    return this.bytes;
+  }
+
+  resize(bytes: number): void {
+    const growth = bytes - this.bytes;
+    this.bytes = bytes;
+    if (growth !== 0) this.process.allocate(growth);
+  }
+
+  grow(bytes: number): void {
+    this.resize(this.bytes + bytes);
+  }
+
+  free(): void {
+    this.resize(0);
+  }
+}
+
+/** Less data than this is not measured. */
+const NEGLIGIBLE = 64 * 1024;
+
+/** The memory of an interpreter's variables. It is measured again whenever it may have grown by a quarter, so deletions need not be reported. */
+export class VariableMemory {
+  private readonly allocation: Allocation;
+  private written = 0;
+
+  constructor(
+    process: Pick<Process, "allocate">,
+    private readonly measure: () => number,
+  ) {
+    this.allocation = new Allocation(process);
+  }
+
+  /** Call it after an assignment. */
+  wrote(bytes: number): void {
+    this.written += bytes;
+    if (this.written < NEGLIGIBLE + this.allocation.size / 4) return;
+    this.written = 0;
+    this.allocation.resize(this.measure());
+  }
+}
