@@ -104,7 +104,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   dns: { ...within(DNS), ran: nothing },
   kubernetesVersion: { is: joinWithOr(quoted(KUBERNETES_VERSIONS)), fits: (value) => typeof value === "string" && findRelease(value) !== undefined },
   environment: oneOf(ENVIRONMENTS),
-  nodes: { is: "a whole number", fits: isWhole, ran: nothing },
+  nodes: { is: "a whole number up to 50000", fits: (value) => isWhole(value) && Number(value) <= 50_000, ran: nothing },
   nodePools: {
     is: "a list of node pools",
     fits: (value) => poolProblems(value).length === 0,

@@ -25,6 +25,20 @@ const PATIENCE_MS = 3000;
 
 export const isLargeCluster = (store: Pick<Store, "count">): boolean => store.count("/registry/pods/") > MANY_PODS;
 
+/** A cluster that starts again is idle after few writes. With this many, it has work that may not end, such as a workload with millions of replicas. */
+const MANY_WRITES = 1000;
+
+/** Resolves when `idle` does, or when the store has had many writes since `revision`. */
+export function idleOrBusy(store: Store, revision: number, idle: Promise<void>): Promise<void> {
+  const busy = signal();
+  const check = (): void => {
+    if (store.revision - revision > MANY_WRITES) busy.give();
+  };
+  const watcher = store.watch({ prefix: "", after: store.revision, onEvents: check });
+  check();
+  return Promise.race([idle, busy.given]).finally(() => watcher.stop());
+}
+
 export interface LateStart {
   readonly old: OldObjects;
   /** Starts the components, one after the other, in later turns of the event loop. */

@@ -22,7 +22,7 @@ import { importStartObjects, readStartObjects } from "./data/start.js";
 import { listen } from "./front.js";
 import { askedFiles, forgetKubeconfig, type Placed, writeKubeconfig } from "./kubeconfig/index.js";
 import { publishNodePorts } from "./nodeports.js";
-import { createLateStart, isLargeCluster } from "./latestart.js";
+import { createLateStart, idleOrBusy, isLargeCluster } from "./latestart.js";
 import { noteFolder } from "./leftovers.js";
 import type { ClusterOptions } from "./options.js";
 import { signal } from "./signal.js";
@@ -136,7 +136,12 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
     const connection = connectionOf(common, port);
     // the user's certificate may not match the address, but the server is in this process
     await importStartObjects(brought, { ...connection, url: connection.server, insecure: options.certificate !== undefined, proxy: false });
-    const settle = async (): Promise<void> => (late ? undefined : plane.context.activity.idle());
+    const { revision } = store;
+    const settle = async (): Promise<void> => {
+      if (late) return;
+      const idle = plane.context.activity.idle();
+      await (first || brought.found.length > 0 ? idle : idleOrBusy(store, revision, idle));
+    };
     // so that clients of a ready cluster find the default service account and schedulable nodes
     await settle();
     await saved;

@@ -48,6 +48,8 @@ export const firstStep = (lab: Lab, desk: string, language: string): Progress =>
 const PLACE = "/api/v1/namespaces/kube-system/configmaps";
 const NAME = "mockube-lab";
 const SNAPSHOT = "lab-step";
+/** More than any lab has. Learners can edit the ConfigMap, so its numbers must not size anything. */
+const MAX_STEPS = 1000;
 
 export async function progressOf(api: ClusterApi): Promise<Progress> {
   const { code, body } = await api.ask("GET", `${PLACE}/${NAME}`);
@@ -57,7 +59,10 @@ export async function progressOf(api: ClusterApi): Promise<Progress> {
     lab: data.lab,
     step: Number(data.step),
     // earlier versions prepared the tasks in their order
-    prepared: data.prepared === undefined ? Array.from({ length: Number(data.step) + 1 }, (_, i) => i) : data.prepared.split(",").filter(Boolean).map(Number),
+    prepared:
+      data.prepared === undefined
+        ? Array.from({ length: Math.min(Number(data.step) + 1, MAX_STEPS) }, (_, i) => i)
+        : data.prepared.split(",").filter(Boolean).map(Number),
     begun: Number(data.begun),
     hints: Number(data.hints),
     language: data.language,

@@ -6,7 +6,7 @@ import { amountOf } from "../../kinds/resourcelist.js";
 import type { Container, ContainerStatus, PodStatus, ResourceStatus } from "../../kinds/schema/api/core.v1.js";
 import type { DeviceRequestAllocationResult } from "../../kinds/schema/api/resource.v1.js";
 import type { ContainerGPU } from "../../programs/container.js";
-import { GPU_DRIVER, makeGPU, nodeGPUs } from "./gpus.js";
+import { GPU_DRIVER, MAX_GPUS, makeGPU, nodeGPUs } from "./gpus.js";
 
 /** Finds a claim in the namespace of the pod. */
 export type ClaimLookup = (name: string) => ResourceClaim | undefined;
@@ -43,7 +43,7 @@ function extendedDevices({ status }: Pod, container: Container, claimOf: ClaimLo
   return requests && (claimOf(resourceClaimName)?.status?.allocation?.devices?.results ?? []).filter(({ request }) => requests.includes(request));
 }
 
-/** The GPUs in a container: those of its claims, and as many as its limit of `nvidia.com/gpu`. */
+/** The GPUs in a container: those of its claims, and as many as its limit of `nvidia.com/gpu`, up to what a node can have. */
 export function containerGPUs(pod: Pod, container: Container, node: Node | undefined, claimOf: ClaimLookup): readonly ContainerGPU[] {
   const { claims, limits } = container.resources ?? {};
   const limit = amountOf(limits, "nvidia.com/gpu");
@@ -52,7 +52,7 @@ export function containerGPUs(pod: Pod, container: Container, node: Node | undef
   const extended = extendedDevices(pod, container, claimOf);
   const devices = [...devicesOf(pod, container, claimOf).flatMap(([, found]) => found), ...(extended ?? [])];
   const names = new Set(devices.filter(({ driver }) => driver === GPU_DRIVER).map(({ device }) => device));
-  const counted = Array.from({ length: extended ? 0 : quantityValue(limit ?? "0") }, (_, i) =>
+  const counted = Array.from({ length: extended ? 0 : Math.min(MAX_GPUS, quantityValue(limit ?? "0")) }, (_, i) =>
     makeGPU(`${pod.metadata.uid}/${container.name}/${i}`, present[0]?.model),
   );
   return [...present.filter((_, i) => names.has(`gpu-${i}`)), ...counted];

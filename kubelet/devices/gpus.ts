@@ -9,7 +9,7 @@ export const GPU_DRIVER = "gpu.mockube.dev";
 const GPUS = "simulate.mockube.dev/gpus";
 const MODEL = "NVIDIA A100-SXM4-80GB";
 /** A slice has no room for more. */
-const MOST = 128;
+export const MAX_GPUS = 128;
 
 /** A GPU with an id that depends only on `seed`. */
 export function makeGPU(seed: string, model = MODEL): ContainerGPU {
@@ -22,7 +22,7 @@ export function makeGPU(seed: string, model = MODEL): ContainerGPU {
 /** An annotation that cannot be read has no effect. */
 export function nodeGPUs({ metadata: { name, annotations } }: Pick<Node, "metadata">): readonly ContainerGPU[] {
   const [, count, model] = /^\s*(\d{1,3})(?:\s+(\S.{0,62}\S))?\s*$/.exec(annotations?.[GPUS] ?? "") ?? [];
-  if (count === undefined || Number(count) > MOST) return [];
+  if (count === undefined || Number(count) > MAX_GPUS) return [];
   return Array.from({ length: Number(count) }, (_, i) => makeGPU(`${name}/gpu-${i}`, model));
 }
 

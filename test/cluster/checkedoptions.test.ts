@@ -24,7 +24,8 @@ describe("options of startCluster", () => {
     [{ clock: "fast" }, 'clock is "real", "manual", "skipping" or a clock, not "fast"'],
     [{ pace: "fast" }, 'pace is "instant", "brisk" or "real", not "fast"'],
     [{ authorization: "ABAC" }, 'authorization is "RBAC" or "AlwaysAllow", not "ABAC"'],
-    [{ nodes: -1 }, "nodes is a whole number, not -1"],
+    [{ nodes: -1 }, "nodes is a whole number up to 50000, not -1"],
+    [{ nodes: 1e9 }, "nodes is a whole number up to 50000, not 1000000000"],
     [{ controllers: "false" }, 'controllers is true, false or a list of controllers, not "false"'],
     [{ dns: { pods: "all" } }, 'dns.pods is "insecure", "verified" or "disabled", not "all"'],
     [

@@ -1,5 +1,6 @@
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../cluster/index.js";
+import { scratch } from "../storage/helpers.js";
 
 const HUGE = 2 ** 31 - 1;
 const labels = { app: "huge" };
@@ -36,6 +37,22 @@ describe("a workload with a huge number of pods", () => {
     await cluster.client.resource({ group, version, resource: `${kind.toLowerCase()}s` }).delete("default", "huge", { propagationPolicy: "Background" });
     await cluster.settle();
     expect(await pods()).toEqual([]);
+  });
+});
+
+describe("a cluster with such a workload", () => {
+  const folder = scratch();
+  afterAll(() => folder.remove());
+
+  it("starts again without waiting for all its pods", async () => {
+    const options = { state: folder.path("state"), dnsPort: false, nodes: 0, clock: "manual" } as const;
+    const first = await startCluster({ ...options, maxPods: 1 });
+    await first.apply({ apiVersion: "apps/v1", kind: "ReplicaSet", metadata: { name: "huge" }, spec: replicated });
+    await first.stop();
+    const again = await startCluster({ ...options, maxPods: 3000 });
+    const { length } = again.informers.informer(PODS).list();
+    await again.stop();
+    expect(length).toBeLessThan(3000);
   });
 });
 

@@ -92,4 +92,9 @@ describe("the devices of a container", () => {
     const pod = podWith({ limits: { "nvidia.com/gpu": "2" } });
     expect(containerGPUs(pod, pod.spec.containers[0], gpuSlice(node) && node, () => undefined)).toHaveLength(2);
   });
+
+  it("at most 128, whatever its limit", () => {
+    const pod = podWith({ limits: { "nvidia.com/gpu": "2G" } });
+    expect(containerGPUs(pod, pod.spec.containers[0], node, () => undefined)).toHaveLength(128);
+  });
 });
