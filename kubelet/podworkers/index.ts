@@ -90,8 +90,8 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
 
   /** Deletes the API object of a pod that has stopped. Source: status_manager.go syncPod. */
   const remove = async ({ metadata }: Pod, { uid, node }: PodRuntime): Promise<void> => {
-    // Only finalizers still hold the pod, so that the node has nothing left to do.
-    if (metadata.deletionGracePeriodSeconds === 0) return;
+    // A deletion takes two commits, so without finalizers such a pod may be left over from a restart, fork or snapshot between them.
+    if (metadata.deletionGracePeriodSeconds === 0 && metadata.finalizers?.length) return;
     await options.client(node).delete(metadata.namespace ?? "", metadata.name ?? "", { gracePeriodSeconds: 0, preconditions: { uid } });
   };
 

@@ -83,6 +83,14 @@ describe("the pod workers", () => {
     expect([released, status, more]).toEqual(["released", "status: terminated", []]);
     expect(removed).toBe('n deletes a/p {"gracePeriodSeconds":0,"preconditions":{"uid":"u"}}');
   });
+  it("finish a deletion that was interrupted after the grace period was set to 0, unless finalizers hold the pod", async () => {
+    const removals = async (finalizers?: string[]) => {
+      const calls = await workersWith().update({ ...deleted, metadata: { ...deleted.metadata, deletionGracePeriodSeconds: 0, finalizers } });
+      return calls.filter((call) => call.startsWith("n deletes a/p")).length;
+    };
+    expect(await removals()).toBe(1);
+    expect(await removals(["example.com/hold"])).toBe(0);
+  });
   it("reject a pod once, and start nothing of it while the API still shows it as new", async () => {
     const { update } = workersWith({ allocations: { admit: () => ({ reason: "OutOfcpu", message: "" }), release: () => {} } });
     expect([await update(), await update()]).toEqual([["rejected: OutOfcpu"], []]);
