@@ -81,7 +81,8 @@ export async function startCluster(given: ClusterOptions = {}): Promise<Cluster>
     progress("Starting the API server");
     const { common, saved } = await withCredentials(settings, folder);
     undo.add(() => saved.catch(() => {}));
-    const seed = options.seed ?? randomInt(2 ** 32);
+    // with the same seed, a restart would repeat the UIDs and names of objects that still exist
+    const seed = (options.seed ?? randomInt(2 ** 32)) + (first ? 0 : store.revision);
     const audit = options.audit && (await openAudit(options.audit, () => clock.now(), log));
     const { given: begun, give: beginEvents } = signal();
     // an import waits for controllers: for definitions to be established, and for the accounts of new namespaces
