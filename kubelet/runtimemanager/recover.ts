@@ -1,15 +1,19 @@
 import type { Pod } from "../../controllers/runtime/api.js";
 import { isPodTerminal } from "../../controllers/runtime/podutil.js";
+import { timestamp } from "../../controllers/runtime/time.js";
 import type * as core from "../../kinds/schema/api/core.v1.js";
 import { heldImage, isOldID } from "../identity.js";
 import { allOf, type ContainerExit, isOfJob, newRuntime, type PodRuntime, statusesOf } from "./runtime.js";
 
-const exitOf = (t: core.ContainerStateTerminated): ContainerExit => ({
+/** A container's exit and its probes are timed from these timestamps. One from the future, after the clock was set back, would delay them as long. */
+const notAfter = (now: number, time: string | null | undefined): string | null => (time && Date.parse(time) > now ? timestamp(now) : (time ?? null));
+
+const exitOf = (t: core.ContainerStateTerminated, now: number): ContainerExit => ({
   exitCode: t.exitCode,
   reason: t.reason ?? "",
   ...(t.message ? { message: t.message } : {}),
-  startedAt: t.startedAt ?? null,
-  finishedAt: t.finishedAt ?? null,
+  startedAt: notAfter(now, t.startedAt),
+  finishedAt: notAfter(now, t.finishedAt),
   containerID: t.containerID ?? "",
 });
 
@@ -42,10 +46,10 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
     }
     // In an earlier version of mockube, containers outside of Jobs never ended by themselves. Those that still run keep running.
     if (c.id && !isOfJob(pod) && isOldID(c.id, runtime.uid, c.spec.name, c.restarts)) c.course = { stopCode: 0 };
-    const last = s.lastState?.terminated && exitOf(s.lastState.terminated);
+    const last = s.lastState?.terminated && exitOf(s.lastState.terminated, now);
     if (last) c.last = last;
-    if (s.state?.running) c.state = { kind: "running", startedAt: s.state.running.startedAt ?? "" };
-    else if (s.state?.terminated) c.state = { kind: "terminated", ...exitOf(s.state.terminated) };
+    if (s.state?.running) c.state = { kind: "running", startedAt: notAfter(now, s.state.running.startedAt) ?? "" };
+    else if (s.state?.terminated) c.state = { kind: "terminated", ...exitOf(s.state.terminated, now) };
     // the status does not contain the end of the back-off, so that the container restarts at once
     else if (s.state?.waiting?.reason === "CrashLoopBackOff" && last) c.state = { kind: "terminated", ...last };
   }

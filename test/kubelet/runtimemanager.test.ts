@@ -5,6 +5,7 @@ import type { Runner } from "../../kubelet/inside/runner.js";
 import { createNetwork } from "../../kubelet/network.js";
 import type { PodView } from "../../kubelet/podworkers/view.js";
 import { createRuntimeManager } from "../../kubelet/runtimemanager/index.js";
+import { recoverRuntime } from "../../kubelet/runtimemanager/recover.js";
 import { backOff, crashLoopsAt } from "../../kubelet/runtimemanager/restarts.js";
 import { type ContainerRuntime, newRuntime, startContainer, stopContainer } from "../../kubelet/runtimemanager/runtime.js";
 import { startPodContainer } from "../../kubelet/runtimemanager/starting.js";
@@ -129,5 +130,15 @@ describe("the runtime manager", () => {
     manager.forget(pod);
     expect(manager.find("u")).toBeUndefined();
     manager.stop();
+  });
+
+  it("takes container times from the future as the present, so that nothing waits for a clock that was set back before a restart", () => {
+    const [now, future] = ["2025-01-01T00:00:00Z", "2025-01-02T00:00:00Z"];
+    const recover = (state: object) => {
+      const containerStatuses = [{ name: "c", image: "i", imageID: "", ready: false, restartCount: 0, state }];
+      return recoverRuntime({ ...pod, status: { startTime: future, containerStatuses } }, NOW).containers[0].state;
+    };
+    expect(recover({ running: { startedAt: future } })).toEqual({ kind: "running", startedAt: now });
+    expect(recover({ terminated: { exitCode: 1, startedAt: future, finishedAt: future } })).toMatchObject({ startedAt: now, finishedAt: now });
   });
 });
