@@ -1,0 +1,36 @@
+import { perform } from "./actions.js";
+import type { Sequence } from "./generate.js";
+import { checkInvariants } from "./invariants.js";
+import { Violation } from "./violation.js";
+import { World } from "./world.js";
+
+export interface Failure {
+  /** The index of the step that failed. */
+  readonly step: number;
+  readonly violation: Violation;
+}
+
+async function runStep(world: World, step: string): Promise<void> {
+  for (const action of step.split("; ")) await perform(world, action);
+  for (const { cluster } of world.instances) await cluster.settle();
+  for (const instance of world.instances) await checkInvariants(instance);
+  if (world.errors.length > 0) throw new Violation("the cluster logs no error", world.errors[0]);
+}
+
+/** Runs a sequence on a new cluster, up to its first failure. */
+export async function run({ settings, steps }: Sequence): Promise<Failure | undefined> {
+  const world = new World(settings);
+  try {
+    await world.start();
+    for (const [step, actions] of steps.entries()) {
+      try {
+        await runStep(world, actions);
+      } catch (error) {
+        return { step, violation: error instanceof Violation ? error : new Violation("requests succeed", String((error as Error).stack)) };
+      }
+    }
+    return undefined;
+  } finally {
+    await world.stop();
+  }
+}
