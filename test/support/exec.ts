@@ -30,7 +30,7 @@ function codeOf({ status, message, details }: Status): number {
 }
 
 /** Runs a command in a pod of the namespace `default`, like `kubectl exec -i`. */
-export function exec({ url, ca, token }: Cluster, pod: string, command: readonly string[]): Exec {
+export function exec({ url, ca, token }: Pick<Cluster, "url" | "ca" | "token">, pod: string, command: readonly string[]): Exec {
   const query = new URLSearchParams({ stdin: "true", stdout: "true", stderr: "true" });
   for (const word of command) query.append("command", word);
   const options = { secureContext: contextFor(ca), headers: { authorization: `Bearer ${token}` } };

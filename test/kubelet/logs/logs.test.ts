@@ -31,6 +31,12 @@ async function textOf(log: LogChunks): Promise<string> {
 const read = (options: PodLogOptions = {}): Promise<string> => textOf(logs.read(ATTEMPT, options));
 
 describe("logs", () => {
+  it("of a deleted pod are removed at once, so that a restored snapshot can put them back", () => {
+    say(logs.writer(ATTEMPT).stdout, "one\n");
+    logs.forget(ATTEMPT.uid);
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
   it("are read by lines, streams and times", async () => {
     const writer = logs.writer(ATTEMPT);
     const { stdout, stderr } = writer;
