@@ -79,6 +79,8 @@ export interface Pods {
   standIn(find: FindStandIn): () => void;
   /** Drops what is cached about the folders of volumes, pods and nodes, because they were replaced. */
   forgetDisks(): void;
+  /** Writes buffered container output to the state folder, before that is copied. */
+  flushLogs(): void;
   stop(): void;
 }
 
@@ -213,6 +215,7 @@ export function createPods({
     bind: (hear) => containers.bind(API_ADDRESS, hear),
     standIn,
     forgetDisks: () => containers.forgetDisks(),
+    flushLogs: logs.flush,
     stop,
   };
 }

@@ -52,6 +52,7 @@ export async function makeFork(origin: ControlPlane, tenancy?: Tenancy): Promise
   // everything is copied in this turn of the event loop, in which nothing can change
   const store = origin.store.fork();
   undo.add(() => store.close());
+  origin.pods?.flushLogs();
   const folder = copyFolder(origin.folder);
   undo.add(() => removeFolder(folder));
   const clock = clockLike(origin.clock);

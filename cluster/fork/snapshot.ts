@@ -18,7 +18,8 @@ export interface SnapshotContent extends Snapshot {
 }
 
 /** Takes a snapshot in this turn of the event loop. It stays until `end` is called. */
-export function takeSnapshot({ store: origin, folder: from, server }: ControlPlane): SnapshotContent {
+export function takeSnapshot({ store: origin, folder: from, server, pods }: ControlPlane): SnapshotContent {
+  pods?.flushLogs();
   const [store, folder] = [origin.fork(), copyFolder(from)];
   const end = async (): Promise<void> => {
     await store.close();

@@ -26,6 +26,8 @@ export interface ContainerLogs {
   size(attempt: ContainerAttempt): number;
   /** The last lines, with a limit in bytes. */
   tail(attempt: ContainerAttempt, lines: number, bytes: number): string;
+  /** Writes buffered output to the disk. */
+  flush(): void;
   /** The pod is deleted. */
   forget(uid: string): void;
   stop(): void;
@@ -211,6 +213,9 @@ export function createLogs({ folder, now }: { readonly folder: string; now(): nu
         .slice(-lines)
         .join("");
       return Buffer.from(last).subarray(-bytes).toString();
+    },
+    flush() {
+      for (const log of open.values()) log.flush();
     },
     forget(uid) {
       for (const [at, log] of open) if (at.startsWith(path.join(folder, uid) + path.sep)) log.end();

@@ -19,3 +19,16 @@ it.each([{ emptyDir: {} }, { hostPath: { path: "/x", type: "DirectoryOrCreate" }
     expect(await fork.logs("pod/p")).toContain("nginx");
   },
 );
+
+it("has the log lines that were written just before a fork or a snapshot", async () => {
+  const cluster = await origin.fork();
+  onTestFinished(() => cluster.stop());
+  const containers = [{ name: "main", image: "busybox", command: ["sleep", "infinity"] }];
+  await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "p" }, spec: { containers } });
+  await cluster.wait("pod/p", "ready");
+  await cluster.exec("pod/p", ["sh", "-c", "echo one > /proc/1/fd/1"]);
+  expect(await (await cluster.fork()).logs("pod/p")).toBe("one\n");
+  await cluster.exec("pod/p", ["sh", "-c", "echo two > /proc/1/fd/1"]);
+  await cluster.restore(await cluster.snapshot());
+  expect(await cluster.logs("pod/p")).toBe("one\ntwo\n");
+});
