@@ -3,6 +3,7 @@ import { badRequest } from "../../server/errors.js";
 import { isRunning } from "../../server/streams/containers.js";
 import { collectOutput } from "../../server/streams/output.js";
 import { checkCall, type OptionRule } from "../rules.js";
+import { signal } from "../signal.js";
 import { findContainer } from "./container.js";
 import { CONTAINER, PLACE } from "./options.js";
 import type { CallContext } from "./parts.js";
@@ -25,6 +26,7 @@ export interface ExecResult {
 /** Runs a command in a container: `exec("pod/web-0", ["ls", "/"])`. For shell syntax, run a shell: `["sh", "-c", "ls | wc -l"]`. */
 export type Exec = (object: string | ObjectLike, command: readonly string[], options?: ExecOptions) => Promise<ExecResult>;
 
+const MAX_OUTPUT = 256 * 1024 * 1024;
 const STDIN: OptionRule = { is: "a text or bytes", fits: (value) => ["string", "object"].includes(typeof value) };
 
 export const createExecCall = (parts: CallContext): Exec =>
@@ -34,9 +36,14 @@ export const createExecCall = (parts: CallContext): Exec =>
     if (!parts.pods) throw badRequest("exec: no kubelet runs in this cluster");
     const { pod, target } = await findContainer(parts, text, options.namespace, options.container);
     if (!isRunning(pod, target.container)) throw badRequest(`container ${target.container} of pod ${target.pod} does not run`);
-    const [stdout, stderr] = [collectOutput(), collectOutput()];
+    const overflow = signal();
+    const [stdout, stderr] = [collectOutput(MAX_OUTPUT, overflow.give), collectOutput(MAX_OUTPUT, overflow.give)];
     const stdin = options.stdin === undefined ? undefined : Readable.from([Buffer.from(options.stdin)]);
     const session = await parts.pods.exec(target, command, { stdin, stdout: stdout.stream, stderr: stderr.stream }, undefined);
-    const code = await session.exited;
+    const code = await Promise.race([overflow.given, session.exited]);
+    if (typeof code !== "number") {
+      session.end();
+      throw badRequest(`exec: the command wrote more than ${MAX_OUTPUT / 1024 / 1024} MiB of output`);
+    }
     return { stdout: stdout.bytes().toString(), stderr: session.refusal ? `${session.refusal}\n` : stderr.bytes().toString(), code };
   };

@@ -69,6 +69,12 @@ function endOf(bytes: Buffer, lines: number): { readonly end: number; readonly c
   return { end, count };
 }
 
+/** Where the log ends now. A reader that does not follow stops there, or it would never catch up with a container that writes all the time. */
+async function endOfLog(folder: string): Promise<LogPosition> {
+  const segment = segmentsIn(folder).at(-1) ?? 0;
+  return { segment, position: (await using(folder, segment, async (file) => (await file.stat()).size)) ?? 0 };
+}
+
 /** Reads a log in chunks that share their memory. */
 export async function* readLog(folder: string, reading: LogReadOptions): AsyncGenerator<Buffer> {
   const { tail, limitBytes = Number.POSITIVE_INFINITY, more, reads } = reading;
@@ -79,13 +85,17 @@ export async function* readLog(folder: string, reading: LogReadOptions): AsyncGe
   // without `follow`, later output of the container is not read. Source: logs.go ReadLogs limitedMode
   let lines = more || tail === undefined ? Number.POSITIVE_INFINITY : tail;
   if (lines === 0) return;
+  let last: LogPosition | undefined;
   const chunk = Buffer.allocUnsafeSlow(CHUNK);
   for (;;) {
+    if (last && segment > last.segment) return;
     let file: FileHandle | undefined;
     reads?.(segment);
     try {
       file = await open(fileOf(folder, segment), "r");
+      if (!more) last ??= await endOfLog(folder);
       for (;;) {
+        if (segment === last?.segment && position >= last.position) return;
         const { bytesRead } = await file.read(chunk, 0, CHUNK, position);
         let end = chunk.lastIndexOf(NEWLINE, bytesRead - 1) + 1;
         if (bytesRead > 0 && end > 0) {

@@ -1,7 +1,7 @@
 import { Writable } from "node:stream";
 
-/** A stream that keeps what is written to it, up to `most` bytes. */
-export function collectOutput(most = Number.POSITIVE_INFINITY): { readonly stream: Writable; bytes(): Buffer } {
+/** A stream that keeps what is written to it, up to `most` bytes. `onOverflow` is called for writes beyond that. */
+export function collectOutput(most: number, onOverflow?: () => void): { readonly stream: Writable; bytes(): Buffer } {
   const chunks: Buffer[] = [];
   let size = 0;
   const stream = new Writable({
@@ -9,6 +9,7 @@ export function collectOutput(most = Number.POSITIVE_INFINITY): { readonly strea
       // copied, because the writer may reuse its buffer
       if (size < most) chunks.push(Buffer.from(chunk.subarray(0, most - size)));
       size += chunk.length;
+      if (size > most) onOverflow?.();
       done();
     },
   });

@@ -6,6 +6,8 @@ import { FiledEntries, type RowReader } from "./filed.js";
 
 /** The number of keys that are read as one row: returning a row takes SQLite's drivers much longer than reading it. */
 const TOGETHER = 4096;
+/** Fetched values stay in the heap, and share no parts when they are parsed. Without a limit, a start could need more memory than the process before it. */
+const MAX_FETCHED_BYTES = 8 * 1024 * 1024;
 /** Greater than every key, because SQLite sorts blobs after text. */
 export const BEYOND_ALL_KEYS = Buffer.alloc(0);
 
@@ -34,9 +36,19 @@ export function readLive(db: Database, reader: RowReader, { seldomRead, readAtOn
     entries = before.concat(unread, keys.read(last, BEYOND_ALL_KEYS));
   }
   const needed = entries.filter((entry): entry is StoredEntry => entry instanceof StoredEntry && !entry.seldomRead);
-  if (needed.length > readAtOnce) keys.filed.push(...keys.often);
-  else for (const entry of needed) entry.fetch();
+  if (needed.length > readAtOnce || !fetchAll(needed)) keys.filed.push(...keys.often);
   return { entries, filed: keys.filed };
+}
+
+/** Returns false if it has left values in the file because of their size. */
+function fetchAll(entries: readonly StoredEntry[]): boolean {
+  let bytes = 0;
+  for (const entry of entries) {
+    if (bytes > MAX_FETCHED_BYTES) return false;
+    entry.fetch();
+    bytes += entry.size;
+  }
+  return true;
 }
 
 /** With a single max(), SQLite takes the other columns from the row with the maximum. */

@@ -68,6 +68,12 @@ describe("a container that runs out of memory", () => {
     expect(await terminated()).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
   });
 
+  it("cannot fill this process through the output of an exec", async () => {
+    await cluster.apply(pod(["sleep", "infinity"]));
+    await cluster.wait("pod/hog", "ready");
+    await expect(cluster.exec("pod/hog", ["head", "-c", "300M", "/dev/zero"]).then(({ code }) => code)).rejects.toThrow("more than 256 MiB of output");
+  });
+
   it("is OOMKilled without a limit, together with the exec that caused it", async () => {
     await cluster.apply(pod(["sleep", "infinity"]));
     await cluster.wait("pod/hog", "ready");

@@ -67,6 +67,21 @@ describe("storage: what is seldom read, after a restart", () => {
     expect(() => other?.bytes).toThrow("closed");
   });
 
+  it("reads only the first megabytes at its start, even if it has few entries", async () => {
+    const file = folder.path("few-large.db");
+    const first = openStore({ file });
+    const keys = Array.from({ length: 12 }, (_, i) => `/pods/${10 + i}`);
+    await Promise.all(keys.map((key) => put(first, key, "x".repeat(1024 * 1024))));
+    const texts = keys.map((key) => text(first.get(key)));
+    await first.close();
+    const store = openStore({ file });
+    expect([store.get(keys[0])?.isFiled, store.get(keys[11])?.isFiled]).toEqual([false, true]);
+    const fork = store.fork();
+    await store.close();
+    expect(keys.every((key, i) => text(fork.get(key)) === texts[i])).toBe(true);
+    await fork.close();
+  });
+
   it.each(findDrivers())("$name: has keys that are only counted until they are needed", async (sqlite) => {
     const file = folder.path(`unread-${sqlite.name.replace(":", "-")}.db`);
     const prefix = "/registry/events/";

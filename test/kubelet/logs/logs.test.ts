@@ -37,6 +37,19 @@ describe("logs", () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
+  it("end for a reader that does not follow, even if the container writes faster than it reads", async () => {
+    const { stdout } = logs.writer(ATTEMPT);
+    const lines = `${"x".repeat(8191)}\n`.repeat(40);
+    say(stdout, lines);
+    let written = 1;
+    for await (const _ of logs.read(ATTEMPT, {})) {
+      if (written === 25) continue;
+      say(stdout, lines);
+      written++;
+    }
+    expect(written).toBeLessThan(25);
+  });
+
   it("are read by lines, streams and times", async () => {
     const writer = logs.writer(ATTEMPT);
     const { stdout, stderr } = writer;
