@@ -7,10 +7,9 @@ async function expectInvariants(steps: string[], settings: Partial<Settings> = {
   expect(await run({ settings: { seed: 1, environment: "kind", pace: "instant", ...settings }, steps })).toBeUndefined();
 }
 
-describe("a cluster keeps its invariants", () => {
-  it("when it restarts with more pods on a node than two subnets hold, and new pods come", { timeout: 120_000 }, () =>
-    expectInvariants(["cordon node-1; cordon node-2; apply default web 520 nginx:1.27", "restart 0", "scale 0 530"]),
-  );
+describe("a cluster keeps its invariants", { timeout: 300_000 }, () => {
+  it("when it restarts with more pods on a node than two subnets hold, and new pods come", () =>
+    expectInvariants(["cordon node-1; cordon node-2; apply default web 520 nginx:1.27", "restart 0", "scale 0 530"]));
   it("when it is forked before it has any files", () => expectInvariants(["fork", "apply default web 1 nginx:1.27; rest", "write 0 a"]));
   it("when files change after a snapshot, in a fork and across a restart", () =>
     expectInvariants([

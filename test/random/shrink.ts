@@ -3,6 +3,9 @@ import type { Failure } from "./runner.js";
 
 type Run = (sequence: Sequence) => Promise<Failure | undefined>;
 
+/** After this time the shortest sequence so far is reported, so that the test fails with a report and not with a timeout. */
+const BUDGET_MS = 240_000;
+
 /** Removes the items that `stillFails` does not need: half of them at first, one by one in the end. */
 async function withoutNeedless<T>(items: readonly T[], stillFails: (items: readonly T[]) => Promise<boolean>): Promise<readonly T[]> {
   let kept = items;
@@ -17,8 +20,9 @@ async function withoutNeedless<T>(items: readonly T[], stillFails: (items: reado
 
 /** Shortens a failing sequence to one that violates the same invariant. */
 export async function shrink(sequence: Sequence, failure: Failure, run: Run): Promise<Sequence> {
+  const deadline = performance.now() + BUDGET_MS;
   const stillFails = async (steps: readonly string[]): Promise<boolean> =>
-    (await run({ ...sequence, steps }))?.violation.invariant === failure.violation.invariant;
+    performance.now() < deadline && (await run({ ...sequence, steps }))?.violation.invariant === failure.violation.invariant;
   let steps = await withoutNeedless(sequence.steps.slice(0, failure.step + 1), stillFails);
   for (const [index, step] of steps.entries()) {
     const replaced = (actions: readonly string[]): string[] => steps.with(index, actions.join("; "));
