@@ -1,6 +1,6 @@
 /** The program of one container. Until a client needs it, it is only this small object, as there can be thousands. */
 import type { RunningContainer, StandIn } from "../../programs/container.js";
-import type { ContainerRuntime, PodRuntime } from "../runtimemanager/runtime.js";
+import { type ContainerRuntime, NOT_STARTED, type PodRuntime, START_ERROR } from "../runtimemanager/runtime.js";
 import type { StartSnapshot } from "./recipe/start.js";
 import type { RuntimeHelper } from "./surroundings.js";
 import type { ContainerAttempt, InsideOptions, LogWriter } from "./types.js";
@@ -92,7 +92,20 @@ export class ContainerProgram {
   /** Starts the program if needed, and returns the running container. Undefined: it has ended. Throws SystemError where it cannot start. */
   wake(): RunningContainer | undefined {
     if (this.isOver) return undefined;
-    if (this.container) return this.container;
+    try {
+      return this.container ?? this.start();
+    } catch (error) {
+      // the container was reported as running, and must not stay ready without its program
+      if (this.isOurs) {
+        this.isOver = true;
+        this.keeper.ended(this.runtime, this.c, NOT_STARTED, START_ERROR);
+      }
+      throw error;
+    }
+  }
+
+  /** Throws SystemError where the program cannot start. */
+  start(): RunningContainer {
     const { keeper, runtime, c, startedAt, isRoutine, standIn, foreign } = this;
     const log = keeper.logs.writer(this.attempt, startedAt);
     try {

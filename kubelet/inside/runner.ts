@@ -119,7 +119,7 @@ export function createRunner(options: RunnerOptions): Runner {
         );
       if (nature === "waits" || (nature === "none" && !isHeardLater(c, policy))) return undefined;
       try {
-        c.program.wake();
+        c.program.start();
       } catch (error) {
         delete c.program;
         const { code, place, message } = error as { code?: string; place?: string; message: string };

@@ -14,6 +14,8 @@ export type ContainerSpec = core.Container & Pick<core.EphemeralContainer, "targ
 
 /** containerd's reason for a container that it could create, but not start. */
 export const START_ERROR = "StartError";
+/** containerd's exit code for such a container. Source: internal/cri/server/container_start.go StartContainer. */
+export const NOT_STARTED = 128;
 
 /** How a container ended. The times are in RFC 3339 format with whole seconds. */
 export interface ContainerExit {

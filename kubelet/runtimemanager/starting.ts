@@ -5,12 +5,11 @@ import type { Volume } from "../../kinds/schema/api/core.v1.js";
 import { created, type NeededImage, creationFailed, notStarted, type PodEvent } from "../events.js";
 import type { PodView } from "../podworkers/view.js";
 import { rootFault } from "../user.js";
-import { type ContainerSpec, type ContainerRuntime, START_ERROR, startContainer, stopContainer } from "./runtime.js";
+import { type ContainerSpec, type ContainerRuntime, NOT_STARTED, START_ERROR, startContainer, stopContainer } from "./runtime.js";
 
 /** How often the kubelet retries a failed start: pod_workers.go backOffPeriod. */
 const SYNC_MS = 10_000;
-/** containerd's exit code and start time for a container that could not start. Source: internal/cri/server/container_start.go StartContainer. */
-const NOT_STARTED = 128;
+/** containerd's start time for a container that could not start. */
 const NEVER = "1970-01-01T00:00:00Z";
 
 /** The images of a container, mounted ones first. Source: kuberuntime_manager.go getImageVolumes. */
