@@ -58,7 +58,7 @@ export async function auditLog(flags: AuditFlags, warn: (line: string) => void):
 
 async function policyIn(file: string, warn: (line: string) => void): Promise<AuditPolicy> {
   const { readYamlText } = await import("../cluster/data/documents.js");
-  const text = await readYamlText(file);
+  const text = await readYamlText(file, warn);
   const { readPolicy } = await import("../server/audit/index.js");
   return readPolicy(text, warn).catch((error: Error) => {
     throw new CliError(`loading audit policy file: ${error.message}: from file ${file}`);

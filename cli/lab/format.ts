@@ -103,7 +103,10 @@ function* missingIn({ steps }: Pick<Lab, "steps">, words: LabWords): Generator<s
 /** Errors: CliError with all mistakes. */
 export async function readLab(folder: string): Promise<Lab> {
   const { readYamlText } = await import("../../cluster/data/documents.js");
-  const fields = parse(await readYamlText(path.join(folder, "lab.yaml"))) as unknown;
+  const text = await readYamlText(path.join(folder, "lab.yaml"), (message) => {
+    throw new CliError(message);
+  });
+  const fields = parse(text) as unknown;
   const mistakes = isFields(fields) ? [...mistakesOf(fields)].map((mistake) => `lab.yaml: ${mistake}`) : ["lab.yaml: it has no fields"];
   const lab = fields as Pick<Lab, "level" | "minutes" | "order" | "exam" | "steps">;
   const words = new Map<string, LabWords>();

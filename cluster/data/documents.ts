@@ -60,9 +60,10 @@ function splitJsonStream(document: SourceDocument): SourceDocument[] {
 /** The text with as many lines before it as in its file, so that a parser's errors have the file's line numbers. */
 const atItsLine = ({ text, line }: SourceDocument): string => "\n".repeat(line - 1) + text;
 
-function createTrailingTextError(source: string, line: number): Error {
-  return new Error(`${source}, line ${line}: unexpected text after the end of the document. Check the indentation, or separate documents with ---`);
-}
+const describeTrailingText = (source: string, line: number): string =>
+  `${source}, line ${line}: unexpected text after the end of the document. Check the indentation, or separate documents with ---`;
+const describeSecondDocument = (source: string, { line }: SourceDocument): string =>
+  `${source}, line ${line}: a second document begins here, but this file may contain only one`;
 
 /** Throws an error with `source` and the line for invalid YAML, duplicate keys, and text that a YAML parser would ignore. */
 export async function parseDocument(document: SourceDocument, source: string): Promise<unknown> {
@@ -73,27 +74,26 @@ export async function parseDocument(document: SourceDocument, source: string): P
     });
     throw new LinesError(duplicates.map((duplicate) => `${source}: yaml: ${duplicate}`));
   }
-  if (read.trailingLine !== undefined) throw createTrailingTextError(source, document.line + read.trailingLine);
+  if (read.trailingLine !== undefined) throw new Error(describeTrailingText(source, document.line + read.trailingLine));
   return plain(read.value as ExactJson);
-}
-
-async function readOnlyDocument(file: string): Promise<SourceDocument | undefined> {
-  const [first, second] = splitDocuments(await readTextFile(file));
-  if (second) throw new Error(`${file}, line ${second.line}: a second document begins here, but this file may contain only one`);
-  return first;
 }
 
 /** The value of a file with a single YAML or JSON document; null if it is empty. */
 export async function readYamlFile(file: string): Promise<unknown> {
-  const document = await readOnlyDocument(file);
+  const [document, second] = splitDocuments(await readTextFile(file));
+  if (second) throw new Error(describeSecondDocument(file, second));
   return document ? parseDocument(document, file) : null;
 }
 
-/** The text of such a file, for a decoder that reports syntax errors itself but reads only the first document, as those of kube-apiserver do. */
-export async function readYamlText(file: string): Promise<string> {
-  const document = await readOnlyDocument(file);
+/**
+ * The text of a file's first document, for a decoder that reports syntax errors itself. kube-apiserver accepts configuration files with more text after that
+ * document, so the caller decides in `onIgnored` whether this is an error.
+ */
+export async function readYamlText(file: string, onIgnored: (message: string) => void): Promise<string> {
+  const [document, second] = splitDocuments(await readTextFile(file));
   if (!document) return "";
   const read = await yamlToJson(document.text).catch(() => undefined);
-  if (read?.trailingLine !== undefined) throw createTrailingTextError(file, document.line + read.trailingLine);
+  if (read?.trailingLine !== undefined) onIgnored(describeTrailingText(file, document.line + read.trailingLine));
+  if (second) onIgnored(describeSecondDocument(file, second));
   return atItsLine(document);
 }

@@ -2,12 +2,13 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { admissionSettings } from "../../cli/admission.js";
 import { auditLog } from "../../cli/audit.js";
 import { commandsFor } from "../../cli/commands.js";
 import { explain } from "../../cli/errors.js";
 import { readDescription } from "../../cli/load/description.js";
+import { warn } from "../../cli/print.js";
 import { clientAuthorities } from "../../cluster/clientca.js";
 import { startCluster } from "../../cluster/index.js";
 import { readNodePools } from "../../cluster/nodepools.js";
@@ -35,7 +36,7 @@ describe.each<[string, string, (file: string) => Promise<unknown>]>([
   [
     "--audit-policy-file",
     "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metadata\n",
-    (auditPolicyFile) => auditLog({ auditPolicyFile } as never, () => {}),
+    (auditPolicyFile) => auditLog({ auditPolicyFile } as never, warn),
   ],
   ["--admission-control-config-file", `${ADMISSION}plugins: []\n`, (file) => admissionSettings(file)],
   [
@@ -45,7 +46,7 @@ describe.each<[string, string, (file: string) => Promise<unknown>]>([
   ],
   ["a load description", "objects:\n- template: {apiVersion: v1, kind: Pod}\n", readDescription],
   ["a load template", POD, async (file) => readDescription(await saved(`objects: [{template: ${JSON.stringify(file)}}]\n`))],
-])("%s", (_, text, read) => {
+])("%s", (name, text, read) => {
   const lines = text.split("\n").length - 1;
   const failure = (file: string): Promise<string> => read(file).then(() => "accepted", explain);
 
@@ -58,6 +59,17 @@ describe.each<[string, string, (file: string) => Promise<unknown>]>([
     ["a second document", `${text}---\n${text}`, `, line ${lines + 2}: a second document begins here`],
     ["a second document after ...", `${text}...\n${text}`, `, line ${lines + 2}: a second document begins here`],
     ["text after the document", `${text.replace(/^(?=.)/gm, "  ")}more: 1\n`, `, line ${lines + 1}: unexpected text after the end of the document`],
+  ])("reports %s, by file and line", async (_, content, message) => {
+    const file = await saved(content);
+    if (!/audit|admission/.test(name)) return expect(await failure(file)).toContain(file + message);
+    // kube-apiserver starts with such a file
+    const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+    onTestFinished(() => stderr.mockRestore());
+    expect(await failure(file)).toBe("accepted");
+    expect(stderr).toHaveBeenCalledWith(expect.stringContaining(file + message));
+  });
+
+  it.each<[string, string | Uint8Array, string]>([
     ["gzip", gzipSync(text), ": this file is compressed with gzip"],
     ["UTF-16 without a byte order mark", Buffer.from(text, "utf16le"), ": this file contains NUL bytes"],
     ["Latin-1", Buffer.from(`${text}# café\n`, "latin1"), `, line ${lines + 1}: this is not valid UTF-8`],
