@@ -10,12 +10,19 @@ import { withRealTimers } from "./timers.js";
 
 type Runtime = typeof import("../../programs/runtime.js");
 
+let runtime: Runtime | undefined;
+
+/** All clusters of a process share the script. */
+function loadRuntime(): Runtime {
+  runtime ??= withRealTimers(() => run<Runtime>(path.join(__dirname, "programs.cjs")));
+  return runtime;
+}
+
 export function createContainers(options: ContainersOptions): Containers {
   let made: Containers | undefined;
-  const make = (): Containers => withRealTimers(() => run<Runtime>(path.join(__dirname, "programs.cjs"))).createContainers(options);
   return new Proxy({} as Containers, {
     get(_, name: keyof Containers) {
-      made ??= make();
+      made ??= loadRuntime().createContainers(options);
       return made[name];
     },
   });
