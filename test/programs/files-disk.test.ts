@@ -1,5 +1,5 @@
+import { execFileSync } from "node:child_process";
 import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Disks } from "../../programs/files/disk.js";
@@ -192,16 +192,14 @@ describe("nothing leads out", () => {
     expect(files.names("/")).toEqual(["data"]);
     expect(existsSync(join(folder, "__proto__"))).toBe(true);
   });
-  it("by what is neither file, folder nor link", async () => {
+  it("by what is neither file, folder nor link", () => {
     const { start, folder } = machine();
     start();
-    const path = join(folder, "socket");
-    const server = createServer();
-    await new Promise<void>((resolve) => server.listen(path, resolve));
+    // not a socket, whose path is limited to about 100 bytes
+    execFileSync("mkfifo", [join(folder, "pipe")]);
     const files = start();
-    expect([files.names("/data"), files.kind("/data/socket")]).toEqual([[], undefined]);
-    expect(() => files.write("/data/socket", "x")).toThrow("File exists");
-    await new Promise((resolve) => server.close(resolve));
+    expect([files.names("/data"), files.kind("/data/pipe")]).toEqual([[], undefined]);
+    expect(() => files.write("/data/pipe", "x")).toThrow("File exists");
   });
   it("by a hard link", () => {
     const { start, outside, isUntouched } = machine();

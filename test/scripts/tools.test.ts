@@ -37,7 +37,10 @@ describe("scripts/tools.mjs", () => {
 
   it("says what is missing, and writes no row for it", async () => {
     const before = read("docs/tools.md");
-    expect(await script("--from", "/no/such/folder", "tekton")).toEqual([1, expect.stringContaining("tekton: NOT RUN, missing: manifests/tekton.yaml")]);
+    expect(await script("--from", "/no/such/folder", "tekton")).toEqual([
+      1,
+      expect.stringMatching(/tekton: NOT RUN, missing: (kubectl, )?manifests\/tekton\.yaml/),
+    ]);
     expect(await script("k10s")).toEqual([2, expect.stringContaining("no such tool: k10s. There are: ansible, argo-cd")]);
     expect(read("docs/tools.md")).toBe(before);
   });

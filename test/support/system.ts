@@ -26,6 +26,7 @@ export const SYSTEM_TESTS: readonly string[] = [
   "test/examples/gooperator.test.ts",
   // the benchmark, crash loops, fuzzers and exhaustive grids
   "test/bench/bench.test.ts",
+  "test/crash/restore.test.ts",
   "test/crash/server.test.ts",
   "test/crash/store.test.ts",
   "test/histories/histories.test.ts",
