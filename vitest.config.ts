@@ -1,54 +1,105 @@
-import { devNull } from "node:os";
+import { availableParallelism } from "node:os";
 import path from "node:path";
 import { defaultExclude, defineConfig } from "vitest/config";
-import { lanes } from "./test/support/lanes.js";
-import { memoryFolder } from "./test/support/memoryfolder.js";
-import { askedFor, testsNear } from "./test/support/near.js";
-import { Slowest } from "./test/support/slowest.js";
-import { filesOf } from "./test/support/system.js";
 import { MissingTools } from "./test/support/tools.js";
 
-/** As in test/support/wait-for.ts, which only tests can import. */
-const WAIT_MS = 60_000;
-const root = import.meta.dirname;
-const near = askedFor(root, process.argv);
+/** Tests that are slow, or that need other software. `npm run test:system` runs these, and `npm test` all others. */
+export const SYSTEM_TESTS = [
+  // packages and test runners
+  "test/ships/image.test.ts",
+  "test/ships/lines.test.ts",
+  "test/cli/package.test.ts",
+  "test/cluster/runners/runners.test.ts",
+  "test/cli/envtest/envtest.test.ts",
+  "test/cli/run/run.test.ts",
+  // labs, classes and browsers
+  "test/cli/lab/labs.test.ts",
+  "test/cli/lab/exam.test.ts",
+  "test/cli/class/class.test.ts",
+  "test/cli/class/sandbox.test.ts",
+  "test/cli/class/terminal/browser.test.ts",
+  "test/cli/class/terminal/terminal.test.ts",
+  "test/cli/page/browser.test.ts",
+  "test/ui/lesson.test.ts",
+  // the commands in documents, except those in the README and the tour
+  "test/readme/docs.test.ts",
+  "test/readme/examples.test.ts",
+  "test/readme/failures.test.ts",
+  "test/readme/tutorials.test.ts",
+  "test/docs/oneapply.test.ts",
+  "test/examples/gooperator.test.ts",
+  // suites that start many processes
+  "test/acceptance/cli.test.ts",
+  "test/acceptance/kubectl.test.ts",
+  "test/acceptance/nodes.test.ts",
+  "test/cli/cli.test.ts",
+  "test/cli/dnssetup.test.ts",
+  "test/cli/ends.test.ts",
+  "test/cli/images.test.ts",
+  "test/cli/load/play.test.ts",
+  "test/cli/messages.test.ts",
+  "test/cli/node.test.ts",
+  "test/cli/nodes.test.ts",
+  "test/cli/snapshot.test.ts",
+  "test/cli/user.test.ts",
+  "test/cli/why.test.ts",
+  "test/programs/shell/real.test.ts",
+  "test/server/replica/threads.test.ts",
+  "test/wire/clusters.test.ts",
+  // the benchmark, crash loops, fuzzers and exhaustive grids
+  "test/bench/bench.test.ts",
+  "test/crash/restore.test.ts",
+  "test/crash/server.test.ts",
+  "test/crash/store.test.ts",
+  "test/histories/histories.test.ts",
+  "test/cluster/escape/attempts.test.ts",
+  "test/cluster/parity/parity.test.ts",
+  "test/controllers/statefulset/invariants/grid.test.ts",
+  "test/controllers/statefulset/invariants/random.test.ts",
+  "test/dns/fuzz.test.ts",
+  "test/kinds/odd.test.ts",
+  "test/wire/badday.test.ts",
+  "test/wire/fuzz/fuzz.test.ts",
+];
 
-function files(mode: string): { include: string[]; exclude?: string[] } {
-  if (near) return { include: [...near] };
-  const { include, exclude } = filesOf(mode, process.argv);
-  return { include, exclude: [...defaultExclude, ...exclude] };
-}
-
-export default defineConfig(({ mode }) => ({
+export default defineConfig({
+  resolve: {
+    // the examples import the library by its package name
+    alias: [
+      { find: /^mockube$/, replacement: path.join(import.meta.dirname, "cluster/index.ts") },
+      { find: /^mockube\/(.+)$/, replacement: path.join(import.meta.dirname, "cluster/runners/$1.ts") },
+    ],
+  },
+  esbuild: { jsx: "automatic", jsxImportSource: "preact" },
   test: {
     // timeouts only end tests that hang: no test may fail because the machine is busy
-    testTimeout: 2 * WAIT_MS,
-    hookTimeout: 4 * WAIT_MS,
-    expect: { poll: { timeout: WAIT_MS } },
-    ...files(mode),
-    ...lanes(),
+    testTimeout: 120_000,
+    hookTimeout: 240_000,
+    expect: { poll: { timeout: 60_000 } },
     // a new worker for each file would load all sources again
     isolate: false,
-    env: {
-      // of Go programs: a third of kubectl's work would be garbage collection, and threads that look for work
-      GOGC: "400",
-      GOMAXPROCS: "1",
-      // Tests ask no server that has a certificate of a public authority. Node would parse all of these in each process, which takes longer than its start
-      NODE_EXTRA_CA_CERTS: "",
-      NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --use-openssl-ca`,
-      SSL_CERT_FILE: devNull,
-      SSL_CERT_DIR: devNull,
-      ...memoryFolder(),
+    // the default is one worker on two cores, but many tests only wait for a child process
+    maxWorkers: Math.max(3, availableParallelism() - 1),
+    experimental: { fsModuleCache: true },
+    globalSetup: "test/support/build.ts",
+    reporters: ["default", new MissingTools()],
+    projects: [
+      {
+        extends: true,
+        test: {
+          name: "core",
+          include: ["test/**/*.test.ts", "examples/**/*.test.ts"],
+          exclude: [...defaultExclude, ...SYSTEM_TESTS],
+        },
+      },
+      { extends: true, test: { name: "system", include: SYSTEM_TESTS } },
+    ],
+    coverage: {
+      provider: "v8",
+      include: ["**/*.{ts,tsx}"],
+      exclude: ["test/**", "bench/**", "scripts/**", "examples/**", "dist/**", "**/*.d.ts"],
+      reporter: ["text-summary", "html"],
+      reportOnFailure: true,
     },
-    // two more than the cores of a small machine: many tests wait for programs that they have started
-    maxWorkers: 4,
-    reporters: ["default", new Slowest(), new MissingTools()],
-    // Vitest does not see what Node loads
-    watchTriggerPatterns: [{ pattern: /(?<!\.test)\.tsx?$/, testsToRun: (file) => testsNear(root, new Set([path.resolve(root, file)])) }],
-    // Node loads the modules of tests, not Vitest
-    globalSetup: "test/support/native/setup.mjs",
-    runner: "test/support/native/runner.mjs",
-    experimental: { viteModuleRunner: false, nodeLoader: false },
-    execArgv: ["--import", new URL("test/support/native/quiet.mjs", import.meta.url).href],
   },
-}));
+});

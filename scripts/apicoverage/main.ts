@@ -1,4 +1,4 @@
-/** Generates docs/API_COVERAGE.md again, in place. `npm run coverage` bundles this file and runs it. */
+/** Generates docs/API_COVERAGE.md again, in place. `npm run docs:api-coverage` bundles this file and runs it. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { KINDS } from "../../kinds/registry.js";
 import { regenerate } from "./tables.js";

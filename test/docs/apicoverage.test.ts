@@ -13,7 +13,7 @@ const rows = rowsOf(KINDS);
 const server = wired({ controllers: true, nodes: 0 });
 
 describe("what the coverage page says", () => {
-  it("is what the registry says (npm run coverage)", () => {
+  it("is what the registry says (npm run docs:api-coverage)", () => {
     expect(read(DOCUMENT)).toBe(regenerate(read(DOCUMENT), KINDS));
   });
 

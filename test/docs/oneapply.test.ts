@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { Session } from "node:inspector/promises";
 import os from "node:os";
 import path from "node:path";
+import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
 import { startCluster } from "../../cluster/index.js";
@@ -23,7 +24,7 @@ const isDeclared = (file: string, name: string): boolean =>
     read(file),
   );
 
-/** What runs while a client applies the manifest, waits for its pods and asks for the name of the first: `FILE FUNCTION`, files without their ending. */
+/** What runs while a client applies the manifest, waits for its pods and asks for the name of the first: `FILE FUNCTION`. */
 async function functionsOfAnApply(): Promise<ReadonlySet<string>> {
   const state = mkdtempSync(path.join(os.tmpdir(), "mockube-apply-"));
   const session = new Session();
@@ -45,8 +46,7 @@ async function functionsOfAnApply(): Promise<ReadonlySet<string>> {
     await session.post("Profiler.stopPreciseCoverage");
     return new Set(
       result.flatMap(({ url, functions }) => {
-        // tests run compiled sources, see test/support/native
-        const file = /\/sources\/\w+\/(.*)\.js$/.exec(url)?.[1];
+        const file = url.startsWith("file:") && path.relative(ROOT, fileURLToPath(url)).replaceAll(path.sep, "/");
         return functions.flatMap(({ functionName, ranges }) => (file && ranges[0]?.count ? [`${file} ${functionName}`] : []));
       }),
     );
@@ -66,6 +66,6 @@ describe("docs/one-apply.md", () => {
   it.each(steps)("$number: $file declares $name", ({ file, name }) => expect(isDeclared(file, name)).toBe(true));
   it.runIf(hasTool("kubectl") && hasTool("dig"))("names only functions that an apply runs", async () => {
     const ran = await functionsOfAnApply();
-    expect(steps.map(({ file, name }) => `${file.replace(/\.tsx?$/, "")} ${name}`).filter((step) => !ran.has(step))).toEqual([]);
+    expect(steps.map(({ file, name }) => `${file} ${name}`).filter((step) => !ran.has(step))).toEqual([]);
   });
 });

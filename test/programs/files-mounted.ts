@@ -1,6 +1,5 @@
 /** Containers' files over a state folder of their own. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, inject } from "vitest";
 import type { FolderSource, Mount } from "../../programs/container.js";
@@ -14,7 +13,7 @@ import { FileTreeView } from "../../programs/files/view.js";
 import { ROOT } from "./boot.js";
 
 /** A folder of the machine that goes away after the tests, with all that is built for them. */
-export const scratch = (): string => realpathSync(mkdtempSync(join(inject("build") ?? tmpdir(), "files-")));
+export const scratch = (): string => realpathSync(mkdtempSync(join(inject("build"), "files-")));
 
 export const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 export const at = (time: string) => () => Date.parse(time);

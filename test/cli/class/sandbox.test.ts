@@ -6,10 +6,10 @@ import { availableParallelism, tmpdir } from "node:os";
 import path from "node:path";
 import type { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
-import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, it, vi } from "vitest";
 import { createEndFinder } from "../../../cli/class/sandbox/endmark.js";
 import { sandboxFor } from "../../../cli/class/sandbox/index.js";
+import { bundle } from "../../crash/child.js";
 import { describeSandboxed, SANDBOX } from "./terminal/sandbox.js";
 import { createPlaces } from "../../../cli/class/sandbox/places.js";
 import type { Sandbox, SandboxedCommand, SandboxedProcess, SandboxOptions } from "../../../cli/class/sandbox/types.js";
@@ -133,10 +133,14 @@ describeSandboxed("a learner's kubectl", () => {
     ["such a path on a terminal", `create -f ../../../..${outside}`, /does not exist/, { terminal: { columns: 80, rows: 24 } }],
     ["a kubeconfig", `get pods --kubeconfig ${outside}`, `error: stat ${outside}: no such file or directory\n`],
     ["a file to copy", `cp ${outside} web:/tmp/map`, `error: ${outside} doesn't exist in local filesystem\n`],
-    ["a folder to copy to", `cp web:/etc/hostname ${folder}/copied`, /read-only file system|permission denied/],
   ])("finds no file outside of the learner's folder: %s", async (_what, line, says, options) => {
     expect(await kubectl(line, options)).toMatchObject({ text: says instanceof RegExp ? expect.stringMatching(says) : says, code: 1 });
-    expect(existsSync(path.join(folder, "copied"))).toBe(false);
+  });
+  it("copies files into the learner's folder only", async () => {
+    // this fails, or writes to the sandbox's own /tmp, depending on where the machine keeps temporary folders
+    await kubectl(`cp web:/etc/hostname ${folder}/copied`);
+    await kubectl(`cp web:/etc/hostname ${HOME}/copied`);
+    expect([folder, source].map((place) => existsSync(path.join(place, "copied")))).toEqual([false, true]);
   });
 
   it("starts no program: an editor, diff, a plugin, or one that a kubeconfig names", async () => {
@@ -213,10 +217,10 @@ describeSandboxed("a learner's kubectl", () => {
     expect(await watch.exited).not.toBe(0);
   });
   it("ends when mockube is killed", async () => {
-    const at = (file: string): string => JSON.stringify(fileURLToPath(new URL(file, import.meta.url)));
+    const script = path.join(inject("build"), "sandbox.cjs");
+    await bundle(new URL("../../../cli/class/sandbox/index.ts", import.meta.url), script);
     const program = `
-      const { compiled } = await import(${at("../../support/native/compiled.mjs")});
-      const { sandboxFor } = await import(compiled(${at("../../../cli/class/sandbox/index.ts")}));
+      const { sandboxFor } = await import(${JSON.stringify(script)});
       const open = await sandboxFor(${JSON.stringify(KUBECTL)});
       const sandbox = await open({ home: { source: ${JSON.stringify(source)}, path: "/home/you" }, ports: { 6443: () => {} } });
       await sandbox.run({ args: ["proxy"], folder: "/", env: {} });
