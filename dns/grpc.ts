@@ -1,24 +1,11 @@
-import { create } from "@bufbuild/protobuf";
-import { GrpcCatalogue, type Dynamic } from "../grpc/catalogue.js";
-import { protoFile } from "../grpc/protofile.js";
-import { type GrpcTls, type handleUnaryCall, listenGrpc, status } from "../grpc/server.js";
+import { DnsService } from "../grpc/generated/dns_pb.js";
+import { type GrpcTls, listenGrpc, status } from "../grpc/server.js";
+import { type GrpcHandler, implement } from "../grpc/service.js";
 import type { DnsExchange, DnsPeer } from "./exchange.js";
 import type { Listening } from "./responder.js";
 import { receive } from "./wire/message.js";
 import { RCODE } from "./wire/records.js";
 import { MAX_MESSAGE } from "./wire/write.js";
-
-/** Source: CoreDNS pb/dns.proto. */
-const FILE = protoFile(
-  "dns.proto",
-  `syntax = "proto3";
-package coredns.dns;
-message DnsPacket { bytes msg = 1; }
-service DnsService { rpc Query(DnsPacket) returns (DnsPacket); }`,
-);
-export const CATALOGUE = new GrpcCatalogue([FILE]);
-
-const packet = CATALOGUE.message("coredns.dns.DnsPacket");
 
 /** The address of a client, as gRPC gives it: `ipv4:127.0.0.1:4711`, `[::1]:4711`. */
 function peerOf(text: string): DnsPeer {
@@ -37,13 +24,13 @@ function isRejected(bytes: Buffer): boolean {
 
 /** `coredns.dns.DnsService/Query`. Source: CoreDNS core/dnsserver/server_grpc.go. */
 const query =
-  (exchange: DnsExchange): handleUnaryCall<Dynamic, Dynamic> =>
+  (exchange: DnsExchange): GrpcHandler<typeof DnsService.method.query> =>
   async (call, callback) => {
-    const bytes = Buffer.from(call.request.msg as Uint8Array);
+    const bytes = Buffer.from(call.request.msg);
     if (bytes.length > MAX_MESSAGE) return callback({ code: status.UNKNOWN, details: `dns message exceeds size limit: ${bytes.length}` });
     if (isRejected(bytes)) return callback({ code: status.UNKNOWN, details: "dns request rejected" });
     const msg = await exchange(bytes, "tcp", peerOf(call.getPeer()));
-    callback(null, create(packet, { msg } as never) as Dynamic);
+    callback(null, { msg });
   };
 
 interface GrpcDnsOptions {
@@ -59,4 +46,4 @@ interface GrpcDnsOptions {
 
 /** Serves DNS over gRPC: CoreDNS's DnsService, health checks and reflection. Errors: the operating system's for a port in use. */
 export const listenGrpcDns = ({ exchange, ...rest }: GrpcDnsOptions): Promise<Listening> =>
-  listenGrpc({ ...rest, catalogue: CATALOGUE, services: { "coredns.dns.DnsService": { Query: query(exchange) } } });
+  listenGrpc({ ...rest, services: [implement(DnsService, { query: query(exchange) })] });

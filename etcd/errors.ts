@@ -14,6 +14,7 @@ export class EtcdError extends Error {
 const invalid = (details: string): EtcdError => new EtcdError(status.INVALID_ARGUMENT, details);
 
 export const emptyKey = (): EtcdError => invalid("etcdserver: key is not provided");
+export const keyNotFound = (): EtcdError => invalid("etcdserver: key not found");
 export const duplicateKey = (): EtcdError => invalid("etcdserver: duplicate key given in txn request");
 export const tooManyOperations = (): EtcdError => invalid("etcdserver: too many operations in txn request");
 export const leaseNotFound = (): EtcdError => new EtcdError(status.NOT_FOUND, "etcdserver: requested lease not found");

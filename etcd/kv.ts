@@ -1,9 +1,10 @@
+import { create } from "@bufbuild/protobuf";
+import { DeleteRangeResponseSchema, KV, PutResponseSchema, type ResponseOp, TxnResponseSchema } from "../grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import type { handleUnaryCall } from "../grpc/server.js";
-import type { Dynamic } from "../grpc/catalogue.js";
-import { type RequestOp, message, type RangeRequest, type TxnRequest } from "./api.js";
+import { type GrpcService, implement } from "../grpc/service.js";
 import { asEtcdError, compacted, leaseNotFound, noLeases, tooManyOperations } from "./errors.js";
 import { headerAt, keyValue } from "./header.js";
-import { type TxnPlan, planOf, putsIn, type OperationPlan, type PutValues } from "./plan.js";
+import { type TxnOperation, type TxnPlan, planOf, putsIn, type OperationPlan, type PutValues } from "./plan.js";
 import { answerRange } from "./range.js";
 import { textOf } from "./ranges.js";
 import type { EtcdOptions } from "./types.js";
@@ -13,18 +14,18 @@ const MOST_OPERATIONS = 128;
 
 /** Makes a gRPC method from a function that returns a promise. */
 export const unary =
-  (run: (request: Dynamic) => Promise<object> | object): handleUnaryCall<Dynamic, Dynamic> =>
+  <Input, Output>(run: (request: Input) => Promise<Output> | Output): handleUnaryCall<Input, Output> =>
   async (call, callback) => {
     try {
-      callback(null, (await run(call.request)) as Dynamic);
+      callback(null, await run(call.request));
     } catch (error) {
       callback(asEtcdError(error));
     }
   };
 
 /** Reads and writes, each as one transaction. A transaction takes one revision for each key that it writes. */
-export function keysAndValues({ store, contents }: EtcdOptions): Readonly<Record<string, handleUnaryCall<Dynamic, Dynamic>>> {
-  async function valuesOf(operation: RequestOp): Promise<PutValues> {
+export function keysAndValues({ store, contents }: EtcdOptions): GrpcService {
+  async function valuesOf(operation: TxnOperation): Promise<PutValues> {
     const puts = putsIn(operation);
     for (const { lease, ignoreLease, ignoreValue } of puts) {
       if (lease !== 0n) throw leaseNotFound();
@@ -34,7 +35,7 @@ export function keysAndValues({ store, contents }: EtcdOptions): Readonly<Record
   }
 
   /** Resolves to the revision after the operation. */
-  async function carryOut(operation: RequestOp): Promise<TxnPlan & { readonly revision: number }> {
+  async function carryOut(operation: TxnOperation): Promise<TxnPlan & { readonly revision: number }> {
     const values = await valuesOf(operation);
     for (;;) {
       // all other writes are added to the last one, so its key must be known before
@@ -54,42 +55,41 @@ export function keysAndValues({ store, contents }: EtcdOptions): Readonly<Record
   }
 
   /** `before`: the revision before the first write. */
-  const answer = (step: OperationPlan, before: number, revision: number): { readonly case: string; readonly value: object } => {
+  const answer = (step: OperationPlan, before: number, revision: number): ResponseOp["response"] => {
     const header = headerAt(revision);
     switch (step.did) {
       case "range":
         return { case: "responseRange", value: answerRange(store, contents, step.request, before + step.after) };
       case "put":
-        return { case: "responsePut", value: message("PutResponse", { header, prevKv: step.previous && keyValue(step.previous, contents) }) };
+        return { case: "responsePut", value: create(PutResponseSchema, { header, prevKv: step.previous && keyValue(step.previous, contents) }) };
       case "delete": {
         const prevKvs = step.shows ? step.deleted.map((entry) => keyValue(entry, contents)) : [];
-        return { case: "responseDeleteRange", value: message("DeleteRangeResponse", { header, deleted: BigInt(step.deleted.length), prevKvs }) };
+        return { case: "responseDeleteRange", value: create(DeleteRangeResponseSchema, { header, deleted: BigInt(step.deleted.length), prevKvs }) };
       }
       case "txn": {
-        const responses = step.steps.map((one) => message("ResponseOp", { response: answer(one, before, revision) }));
-        return { case: "responseTxn", value: message("TxnResponse", { header, succeeded: step.succeeded, responses }) };
+        const responses = step.steps.map((one) => ({ response: answer(one, before, revision) }));
+        return { case: "responseTxn", value: create(TxnResponseSchema, { header, succeeded: step.succeeded, responses }) };
       }
     }
   };
-  const run = async (operation: RequestOp): Promise<object> => {
+  /** `Output`: the response type that belongs to the operation. */
+  const run = async <Output>(operation: TxnOperation): Promise<Output> => {
     const { step, writes, revision } = await carryOut(operation);
-    return answer(step, revision - writes.length, revision).value;
+    return answer(step, revision - writes.length, revision).value as Output;
   };
-  const as = (name: string) => unary((request) => run({ case: name, value: request } as unknown as RequestOp));
 
-  return {
-    Range: unary((request) => answerRange(store, contents, request as unknown as RangeRequest)),
-    Put: as("requestPut"),
-    DeleteRange: as("requestDeleteRange"),
-    Txn: unary((request) => {
-      const value = request as unknown as TxnRequest;
+  return implement(KV, {
+    range: unary((request) => answerRange(store, contents, request)),
+    put: unary((value) => run({ case: "requestPut", value })),
+    deleteRange: unary((value) => run({ case: "requestDeleteRange", value })),
+    txn: unary((value) => {
       if (Math.max(value.compare.length, value.success.length, value.failure.length) > MOST_OPERATIONS) throw tooManyOperations();
       return run({ case: "requestTxn", value });
     }),
-    Compact: unary(async ({ revision }) => {
+    compact: unary(async ({ revision }) => {
       if (Number(revision) <= store.compacted) throw compacted();
       await store.compact(Number(revision));
-      return message("CompactionResponse", { header: headerAt(store.revision) });
+      return { header: headerAt(store.revision) };
     }),
-  };
+  });
 }

@@ -1,7 +1,6 @@
 import { once } from "node:events";
-import type { handleServerStreamingCall, handleUnaryCall } from "../grpc/server.js";
-import type { Dynamic } from "../grpc/catalogue.js";
-import { message } from "./api.js";
+import { Cluster, Maintenance } from "../grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import { type GrpcHandler, type GrpcService, implement } from "../grpc/service.js";
 import { asEtcdError } from "./errors.js";
 import { ETCD_VERSION, headerAt, MEMBER } from "./header.js";
 import { unary } from "./kv.js";
@@ -13,18 +12,14 @@ const PIECE = 32 * 1024;
 /** The largest size of an etcd. Source: server/storage/quota.go DefaultQuotaBytes. */
 const QUOTA = 2n * 1024n ** 3n;
 
-export function maintain({
-  store,
-  contents,
-  size,
-}: EtcdOptions): Readonly<Record<string, handleUnaryCall<Dynamic, Dynamic> | handleServerStreamingCall<Dynamic, Dynamic>>> {
-  const header = (): object => headerAt(store.revision);
-  const Snapshot: handleServerStreamingCall<Dynamic, Dynamic> = async (call) => {
+export function maintain({ store, contents, size }: EtcdOptions): GrpcService {
+  const header = () => headerAt(store.revision);
+  const snapshot: GrpcHandler<typeof Maintenance.method.snapshot> = async (call) => {
     try {
       const file = writeSnapshot(store, contents);
       const said = header();
       const send = async (blob: Buffer, left: number): Promise<void> => {
-        const piece = message("SnapshotResponse", { header: said, blob, remainingBytes: BigInt(left), version: STORAGE_VERSION }) as Dynamic;
+        const piece = { header: said, blob, remainingBytes: BigInt(left), version: STORAGE_VERSION };
         if (!call.write(piece) && !call.cancelled) await Promise.race([once(call, "drain"), once(call, "cancelled")]);
       };
       for (let at = 0; at < file.length && !call.cancelled; at += PIECE) await send(file.subarray(at, at + PIECE), Math.max(file.length - at - PIECE, 0));
@@ -34,13 +29,13 @@ export function maintain({
       if (!call.cancelled) call.emit("error", asEtcdError(error));
     }
   };
-  return {
+  return implement(Maintenance, {
     // there are no alarms, which report a full quota or a member that differs from the others
-    Alarm: unary(() => message("AlarmResponse", { header: header() })),
-    Defragment: unary(() => message("DefragmentResponse", { header: header() })),
-    Status: unary(() => {
+    alarm: unary(() => ({ header: header() })),
+    defragment: unary(() => ({ header: header() })),
+    status: unary(() => {
       const [bytes, index] = [BigInt(size()), BigInt(store.revision)];
-      return message("StatusResponse", {
+      return {
         header: header(),
         version: ETCD_VERSION,
         dbSize: bytes,
@@ -51,15 +46,16 @@ export function maintain({
         raftTerm: MEMBER.term,
         storageVersion: STORAGE_VERSION,
         dbSizeQuota: QUOTA,
-      });
+      };
     }),
-    Snapshot,
-  };
+    snapshot,
+  });
 }
 
-export const members = ({ store, url }: EtcdOptions): Readonly<Record<string, handleUnaryCall<Dynamic, Dynamic>>> => ({
-  MemberList: unary(() => {
-    const member = message("Member", { ID: MEMBER.memberId, name: MEMBER.name, peerURLs: ["http://localhost:2380"], clientURLs: [url()] });
-    return message("MemberListResponse", { header: headerAt(store.revision), members: [member] });
-  }),
-});
+export const members = ({ store, url }: EtcdOptions): GrpcService =>
+  implement(Cluster, {
+    memberList: unary(() => {
+      const member = { ID: MEMBER.memberId, name: MEMBER.name, peerURLs: ["http://localhost:2380"], clientURLs: [url()] };
+      return { header: headerAt(store.revision), members: [member] };
+    }),
+  });

@@ -1,10 +1,12 @@
 /** Plans what a transaction changes. It is decided on the latest state, so a plan may be made more than once. */
 import type { WriteDecision, Encoded, KeyValue, StoreView } from "../storage/store.js";
-import type { TxnCompare, RequestOp, PutRequest, RangeRequest, TxnRequest } from "./api.js";
-import { duplicateKey } from "./errors.js";
+import type { Compare, PutRequest, RangeRequest, RequestOp, TxnRequest } from "../grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import { duplicateKey, keyNotFound } from "./errors.js";
 import { versionOf } from "./header.js";
 import { entriesIn, textOf } from "./ranges.js";
 import type { ValueCodec } from "./types.js";
+
+export type TxnOperation = RequestOp["request"];
 
 interface TxnWrite {
   readonly key: string;
@@ -37,7 +39,7 @@ const TARGETS: Readonly<Record<number, (entry: KeyValue | undefined, contents: V
 };
 
 /** Source: etcdserver/txn/txn.go applyCompare. */
-function holds({ result, target, targetUnion, ...range }: TxnCompare, view: StoreView, contents: ValueCodec): boolean {
+function holds({ result, target, targetUnion, ...range }: Compare, view: StoreView, contents: ValueCodec): boolean {
   const found = entriesIn(view, range);
   return (found.length > 0 || range.rangeEnd.length > 0 ? found : [undefined]).every((entry) => {
     const is = TARGETS[target]?.(entry, contents);
@@ -49,7 +51,7 @@ function holds({ result, target, targetUnion, ...range }: TxnCompare, view: Stor
 }
 
 /** Throws an EtcdError if a key is written twice. */
-export function planOf(operation: RequestOp, view: StoreView, values: PutValues, contents: ValueCodec): TxnPlan {
+export function planOf(operation: TxnOperation, view: StoreView, values: PutValues, contents: ValueCodec): TxnPlan {
   const writes: TxnWrite[] = [];
   const written = new Set<string>();
   const write = (key: string, decision: WriteDecision): void => {
@@ -57,7 +59,7 @@ export function planOf(operation: RequestOp, view: StoreView, values: PutValues,
     written.add(key);
     writes.push({ key, decision });
   };
-  const plan = (one: RequestOp): OperationPlan => {
+  const plan = (one: TxnOperation): OperationPlan => {
     switch (one.case) {
       case "requestRange":
         return { did: "range", request: one.value, after: writes.length };
@@ -76,13 +78,16 @@ export function planOf(operation: RequestOp, view: StoreView, values: PutValues,
         const chosen = succeeded ? one.value.success : one.value.failure;
         return { did: "txn", succeeded, steps: chosen.map(({ request }) => plan(request)) };
       }
+      case undefined:
+        // an empty operation in a transaction
+        throw keyNotFound();
     }
   };
   return { step: plan(operation), writes };
 }
 
 /** All puts that may run, in all branches. */
-export function putsIn(operation: RequestOp): readonly PutRequest[] {
+export function putsIn(operation: TxnOperation): readonly PutRequest[] {
   if (operation.case === "requestPut") return [operation.value];
   if (operation.case !== "requestTxn") return [];
   const { success, failure }: TxnRequest = operation.value;

@@ -1,10 +1,14 @@
+import { create } from "@bufbuild/protobuf";
+import {
+  type RangeRequest,
+  RangeRequest_SortOrder as SortOrder,
+  type RangeResponse,
+  RangeResponseSchema,
+} from "../grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import type { KeyValue, Store } from "../storage/store.js";
-import { message, type RangeRequest } from "./api.js";
 import { headerAt, keyValue, versionOf } from "./header.js";
 import { entriesIn } from "./ranges.js";
 import type { ValueCodec } from "./types.js";
-
-const ORDER = { none: 0, descend: 2 };
 
 const byNumber = (of: (entry: KeyValue) => number | bigint) => (a: KeyValue, b: KeyValue) => Number(of(a)) - Number(of(b));
 
@@ -19,13 +23,13 @@ function sorted(entries: readonly KeyValue[], { sortOrder, sortTarget }: RangeRe
     (a: KeyValue, b: KeyValue) => (values.get(a) as Buffer).compare(values.get(b) as Buffer),
   ][sortTarget];
   const inOrder = compare ? [...entries].sort(compare) : entries;
-  return sortOrder === ORDER.descend ? [...inOrder].reverse() : inOrder;
+  return sortOrder === SortOrder.DESCEND ? [...inOrder].reverse() : inOrder;
 }
 
 const within = (value: number, least: bigint, most: bigint): boolean => (least === 0n || value >= least) && (most === 0n || value <= most);
 
 /** Answers a range request. `at`: the revision if the request has none. */
-export function answerRange(store: Store, contents: ValueCodec, request: RangeRequest, at?: number): object {
+export function answerRange(store: Store, contents: ValueCodec, request: RangeRequest, at?: number): RangeResponse {
   const asked = request.revision > 0n ? Number(request.revision) : at;
   const all = entriesIn(store, request, asked);
   const wanted = all.filter(
@@ -35,7 +39,7 @@ export function answerRange(store: Store, contents: ValueCodec, request: RangeRe
   const limit = Number(request.limit);
   const inOrder = request.countOnly ? [] : sorted(wanted, request, contents);
   const shown = limit > 0 ? inOrder.slice(0, limit) : inOrder;
-  return message("RangeResponse", {
+  return create(RangeResponseSchema, {
     header: headerAt(at ?? store.revision),
     kvs: shown.map((entry) => keyValue(entry, request.keysOnly ? undefined : contents)),
     more: shown.length < inOrder.length,

@@ -1,8 +1,13 @@
 /** Reads the key ranges of etcd's clients: one key, or all between two. */
 import { isUtf8 } from "node:buffer";
 import type { KeyValue, StoreListOptions, ListResult } from "../storage/store.js";
-import type { KeyRange } from "./api.js";
 import { emptyKey, notText } from "./errors.js";
+
+/** The keys of a request: one, or all from `key` up to `rangeEnd`. */
+interface KeyRange {
+  readonly key: Uint8Array;
+  readonly rangeEnd: Uint8Array;
+}
 
 /** A store, or the draft of a write, which only shows the latest state. */
 interface RangeSource {

@@ -1,15 +1,13 @@
 /** Reads and writes snapshots in the format of etcdctl and etcdutl. Source: etcd server/storage/mvcc (revision.go), server/storage/schema. */
 import { createHash } from "node:crypto";
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
-import type { Dynamic } from "../grpc/catalogue.js";
+import { KeyValueSchema } from "../grpc/generated/etcd/api/mvccpb/kv_pb.js";
 import type { Store } from "../storage/store.js";
-import { CATALOGUE } from "./api.js";
 import { readBolt } from "./bolt/read.js";
 import { type Pairs, writeBolt } from "./bolt/write.js";
 import { keyValue } from "./header.js";
 import type { ValueCodec } from "./types.js";
 
-const KEY_VALUE = CATALOGUE.message("mvccpb.KeyValue");
 /** The version of etcd that uses this data format. */
 export const STORAGE_VERSION = "3.6.0";
 const CHECKSUM_BYTES = 32;
@@ -29,7 +27,7 @@ const revisionKey = (revision: number): Buffer => Buffer.concat([number(revision
 /** Writes the current state, without history. */
 export function writeSnapshot(store: Store, contents: ValueCodec): Buffer {
   const entries = [...store.list("").entries].sort((a, b) => a.revision - b.revision);
-  const keys = entries.map((entry) => [revisionKey(entry.revision), toBinary(KEY_VALUE, keyValue(entry, contents) as Dynamic)] as const);
+  const keys = entries.map((entry) => [revisionKey(entry.revision), toBinary(KeyValueSchema, keyValue(entry, contents))] as const);
   const compacted = revisionKey(store.revision);
   const meta: Pairs = [
     ["consistent_index", number(store.revision)],
@@ -56,7 +54,7 @@ export function readSnapshot(file: Buffer): readonly Saved[] {
   if (isSigned && !checksumOf(data).equals(file.subarray(-CHECKSUM_BYTES))) throw new Error("the snapshot is damaged: its checksum is another one");
   const last = new Map<string, Saved>();
   for (const { key: revision, value } of readBolt(data, "key")) {
-    const { key: bytes, value: content } = fromBinary(KEY_VALUE, value) as unknown as { readonly key: Uint8Array; readonly value: Uint8Array };
+    const { key: bytes, value: content } = fromBinary(KeyValueSchema, value);
     const key = Buffer.from(bytes).toString();
     last.delete(key);
     // a tombstone has a mark after its revision; a revision without a key only raises the counter

@@ -1,21 +1,24 @@
-import type { handleBidiStreamingCall } from "../grpc/server.js";
-import type { Dynamic } from "../grpc/catalogue.js";
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import { Watch, type WatchCreateRequest, type WatchRequest, type WatchResponseSchema } from "../grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import { Event_EventType as EventType } from "../grpc/generated/etcd/api/mvccpb/kv_pb.js";
+import { type GrpcHandler, type GrpcService, implement } from "../grpc/service.js";
 import { CompactedError, type StoreEvent, type Watcher } from "../storage/store.js";
-import { message, type WatchCreate, type EtcdWatchRequest } from "./api.js";
 import { asEtcdError, EtcdError } from "./errors.js";
 import { headerAt, keyValue } from "./header.js";
 import { contains, prefixOf } from "./ranges.js";
 import type { EtcdOptions } from "./types.js";
 
-const TYPE = { put: 0, delete: 1 } as const;
+type WatchFields = Exclude<MessageInitShape<typeof WatchResponseSchema>, { $typeName: string }>;
+
+const TYPE = { put: EventType.PUT, delete: EventType.DELETE } as const;
 /** The event types that a watch can leave out. */
 const FILTERS = { 0: "put", 1: "delete" } as const;
 /** The most events that wait for a slow client. Beyond that the connection is closed, because they would fill the memory. */
 const MOST_WAITING = 10_000;
 
 /** A client can have any number of watches in one call. Source: etcdserver/api/v3rpc/watch.go. */
-export const watchKeys =
-  ({ store, contents }: EtcdOptions): handleBidiStreamingCall<Dynamic, Dynamic> =>
+const watchHandler =
+  ({ store, contents }: EtcdOptions): GrpcHandler<typeof Watch.method.watch> =>
   (call) => {
     const watches = new Map<bigint, Watcher>();
     let next = 0n;
@@ -23,29 +26,27 @@ export const watchKeys =
       for (const watch of watches.values()) watch.stop();
       watches.clear();
     };
-    const say = (fields: object, revision = store.revision): void => {
+    const say = (fields: WatchFields, revision = store.revision): void => {
       if (call.writableLength > MOST_WAITING) {
         end();
         call.emit("error", new EtcdError(8, "mockube: the client does not read what it is told"));
         return;
       }
-      call.write(message("WatchResponse", { header: headerAt(revision), ...fields }) as Dynamic);
+      call.write({ header: headerAt(revision), ...fields });
     };
 
-    const create = (wanted: WatchCreate): void => {
+    const create = (wanted: WatchCreateRequest): void => {
       const watchId = wanted.watchId > 0n && !watches.has(wanted.watchId) ? wanted.watchId : next++;
-      const cancel = (fields: object): void => say({ watchId, created: true, canceled: true, ...fields });
+      const cancel = (fields: WatchFields): void => say({ watchId, created: true, canceled: true, ...fields });
       const unwanted = new Set(wanted.filters.map((filter) => FILTERS[filter as 0 | 1]));
       const onEvents = (events: readonly StoreEvent[]): void => {
         const heard = events.filter(({ key, type }) => !unwanted.has(type) && contains(wanted, key));
         if (heard.length === 0) return;
-        const told = heard.map(({ type, key, revision, entry, previous }) =>
-          message("mvccpb.Event", {
-            type: TYPE[type],
-            kv: type === "put" ? keyValue(entry, contents) : message("mvccpb.KeyValue", { key: Buffer.from(key), modRevision: BigInt(revision) }),
-            prevKv: wanted.prevKv && previous ? keyValue(previous, contents) : undefined,
-          }),
-        );
+        const told = heard.map(({ type, key, revision, entry, previous }) => ({
+          type: TYPE[type],
+          kv: type === "put" ? keyValue(entry, contents) : { key: Buffer.from(key), modRevision: BigInt(revision) },
+          prevKv: wanted.prevKv && previous ? keyValue(previous, contents) : undefined,
+        }));
         say({ watchId, events: told }, heard.at(-1)?.revision);
       };
       try {
@@ -60,8 +61,7 @@ export const watchKeys =
       }
     };
 
-    call.on("data", (asked: Dynamic) => {
-      const request = asked.requestUnion as EtcdWatchRequest;
+    call.on("data", ({ requestUnion: request }: WatchRequest) => {
       if (request.case === "createRequest") create(request.value);
       else if (request.case === "progressRequest") say({ watchId: -1n });
       else if (request.case === "cancelRequest") {
@@ -77,3 +77,5 @@ export const watchKeys =
     call.on("cancelled", end);
     call.on("error", end);
   };
+
+export const watchKeys = (options: EtcdOptions): GrpcService => implement(Watch, { watch: watchHandler(options) });

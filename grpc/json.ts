@@ -1,8 +1,8 @@
 /** Implements services with JSON instead of protobuf messages. In protobuf's JSON format, times and durations are texts. */
 import { once } from "node:events";
-import { fromJson, type JsonValue, toJson } from "@bufbuild/protobuf";
+import { type DescService, fromJson, type JsonValue, type Message, toJson } from "@bufbuild/protobuf";
 import { type handleServerStreamingCall, type handleUnaryCall, Metadata, type ServerUnaryCall, type StatusObject, type UntypedHandleCall } from "@grpc/grpc-js";
-import type { GrpcCatalogue, Dynamic } from "./catalogue.js";
+import type { GrpcService } from "./service.js";
 
 export type GrpcJson = JsonValue;
 export type GrpcFields = Readonly<Record<string, GrpcJson>>;
@@ -25,32 +25,27 @@ type GrpcRefusal = Pick<StatusObject, "code" | "details">;
 const isStream = (answer: GrpcJson | AsyncIterable<GrpcJson>): answer is AsyncIterable<GrpcJson> =>
   typeof answer === "object" && answer !== null && Symbol.asyncIterator in answer;
 
-function callerOf(call: Pick<ServerUnaryCall<Dynamic, Dynamic>, "metadata" | "getPeer" | "getDeadline" | "on" | "cancelled">): GrpcCaller {
+function callerOf(call: Pick<ServerUnaryCall<Message, Message>, "metadata" | "getPeer" | "getDeadline" | "on" | "cancelled">): GrpcCaller {
   const left = new AbortController();
   if (call.cancelled) left.abort();
   call.on("cancelled", () => left.abort());
   return { headers: call.metadata.getMap(), address: call.getPeer().replace(/:\d+$/, ""), deadline: Number(call.getDeadline()), gone: left.signal };
 }
 
-/** The gRPC functions for all methods of a service. `methods` has one function for each, `refused` converts an error for the client. */
-export function inJson(
-  catalogue: GrpcCatalogue,
-  service: string,
-  methods: Readonly<Record<string, JsonMethod>>,
-  refused: (error: unknown) => GrpcRefusal,
-): Readonly<Record<string, UntypedHandleCall>> {
-  const handlers = catalogue.service(service).methods.map(({ name, input, output, methodKind }): [string, UntypedHandleCall] => {
+/** Implements a service. `methods` has one function for each, `refused` converts an error for the client. */
+export function inJson(descriptor: DescService, methods: Readonly<Record<string, JsonMethod>>, refused: (error: unknown) => GrpcRefusal): GrpcService {
+  const handlers = descriptor.methods.map(({ name, localName, input, output, methodKind }): [string, UntypedHandleCall] => {
     const run = methods[name];
-    const ask = (call: Parameters<typeof callerOf>[0] & { readonly request: Dynamic }) => run(toJson(input, call.request) as GrpcFields, callerOf(call));
-    const message = (json: GrpcJson): Dynamic => fromJson(output, json, { ignoreUnknownFields: true }) as Dynamic;
-    const unary: handleUnaryCall<Dynamic, Dynamic> = (call, callback) =>
+    const ask = (call: Parameters<typeof callerOf>[0] & { readonly request: Message }) => run(toJson(input, call.request) as GrpcFields, callerOf(call));
+    const message = (json: GrpcJson): Message => fromJson(output, json, { ignoreUnknownFields: true });
+    const unary: handleUnaryCall<Message, Message> = (call, callback) =>
       void ask(call)
         .then((answer) => message(answer as GrpcJson))
         .then(
           (answer) => callback(null, answer),
           (error: unknown) => callback(refused(error)),
         );
-    const streaming: handleServerStreamingCall<Dynamic, Dynamic> = async (call) => {
+    const streaming: handleServerStreamingCall<Message, Message> = async (call) => {
       try {
         const answers = await ask(call);
         // tells the client that the call has begun
@@ -62,7 +57,7 @@ export function inJson(
         if (!call.cancelled) call.emit("error", refused(error));
       }
     };
-    return [name, methodKind === "server_streaming" ? streaming : unary];
+    return [localName, methodKind === "server_streaming" ? streaming : unary];
   });
-  return Object.fromEntries(handlers);
+  return { descriptor, handlers: Object.fromEntries(handlers) };
 }

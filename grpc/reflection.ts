@@ -1,52 +1,71 @@
-import { create, type Message } from "@bufbuild/protobuf";
-import { type handleBidiStreamingCall, status } from "@grpc/grpc-js";
-import type { GrpcCatalogue, Dynamic } from "./catalogue.js";
+/** Server reflection, with which tools such as grpcurl discover services. */
+import { type DescFile, type DescService, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
+import {
+  type DescriptorProto,
+  type FileDescriptorProto,
+  FileDescriptorProtoSchema,
+  file_google_protobuf_duration,
+  file_google_protobuf_timestamp,
+} from "@bufbuild/protobuf/wkt";
+import { status } from "@grpc/grpc-js";
+import { ServerReflection, type ServerReflectionRequest, type ServerReflectionResponseSchema } from "./generated/grpc/reflection/v1/reflection_pb.js";
+import { ServerReflection as AlphaReflection } from "./generated/grpc/reflection/v1alpha/reflection_pb.js";
+import { type GrpcHandlers, type GrpcService, implement } from "./service.js";
 
-/** A oneof with the field that is set. */
-interface OneOf {
-  readonly case?: string;
-  readonly value?: unknown;
+/** Older tools use v1alpha, whose messages are identical to those of v1. */
+export const REFLECTION_SERVICES = [ServerReflection, AlphaReflection as DescService as typeof ServerReflection];
+
+type ReflectionResult = MessageInitShape<typeof ServerReflectionResponseSchema>["messageResponse"];
+
+const withImports = (file: DescFile): DescFile[] => [file, ...file.dependencies.flatMap(withImports)];
+
+const symbolsInFile = (file: FileDescriptorProto): string[] => [
+  ...file.messageType.flatMap((message) => symbolsInMessage(file.package, message)),
+  ...file.enumType.map(({ name }) => `${file.package}.${name}`),
+  ...file.service.flatMap(({ name, method }) => [name, ...method.map((one) => `${name}.${one.name}`)].map((one) => `${file.package}.${one}`)),
+];
+
+function symbolsInMessage(outer: string, { name, field, enumType, nestedType }: DescriptorProto): string[] {
+  const own = `${outer}.${name}`;
+  return [own, ...[...field, ...enumType].map((one) => `${own}.${one.name}`), ...nestedType.flatMap((one) => symbolsInMessage(own, one))];
 }
 
-/** The types of the possible answers. */
-const RESPONSES: Readonly<Record<string, string>> = {
-  errorResponse: "ErrorResponse",
-  fileDescriptorResponse: "FileDescriptorResponse",
-  listServicesResponse: "ListServiceResponse",
-};
+const failure = (errorCode: number, errorMessage: string): ReflectionResult => ({ case: "errorResponse", value: { errorCode, errorMessage } });
 
-/** The answer to one request for descriptors. */
-function answerOf(catalogue: GrpcCatalogue, asked: OneOf): { readonly case: string; readonly value: object } {
-  const failed = (errorCode: number, errorMessage: string) => ({ case: "errorResponse", value: { errorCode, errorMessage } });
-  const file = (found: Uint8Array | undefined, what: string) =>
-    found ? { case: "fileDescriptorResponse", value: { fileDescriptorProto: [found] } } : failed(status.NOT_FOUND, `${what} not found`);
-  switch (asked.case) {
-    case "listServices":
-      return { case: "listServicesResponse", value: { service: catalogue.services.map((name) => ({ name })) } };
-    case "fileByFilename":
-      return file(catalogue.file(String(asked.value)), `file "${asked.value}"`);
-    case "fileContainingSymbol":
-      return file(catalogue.fileContaining(String(asked.value)), `symbol "${asked.value}"`);
-    case undefined:
-      return failed(status.INVALID_ARGUMENT, "no request");
-    default:
-      return failed(status.NOT_FOUND, "there are no extensions");
-  }
-}
+const fileResponse = (file: FileDescriptorProto | undefined, what: string): ReflectionResult =>
+  file
+    ? { case: "fileDescriptorResponse", value: { fileDescriptorProto: [toBinary(FileDescriptorProtoSchema, file)] } }
+    : failure(status.NOT_FOUND, `${what} not found`);
 
-/** `grpc.reflection.VERSION.ServerReflection`. */
-export function reflect(catalogue: GrpcCatalogue, version: string): handleBidiStreamingCall<Dynamic, Dynamic> {
-  const make = (name: string, fields: object): Message => create(catalogue.message(`grpc.reflection.${version}.${name}`), fields as never);
-  const answer = (asked: OneOf): OneOf => {
-    const { case: name, value } = answerOf(catalogue, asked);
-    const services = (value as { readonly service?: readonly object[] }).service?.map((one) => make("ServiceResponse", one));
-    return { case: name, value: make(RESPONSES[name], services ? { service: services } : value) };
+/** `services`: all that the server has, including these. */
+export function reflectionServices(services: readonly DescService[]): GrpcService[] {
+  const names = services.map(({ typeName }) => typeName).sort();
+  const files = [file_google_protobuf_duration, file_google_protobuf_timestamp, ...services.flatMap(({ file }) => withImports(file))].map(({ proto }) => proto);
+  const respond = ({ messageRequest: request }: ServerReflectionRequest): ReflectionResult => {
+    switch (request.case) {
+      case "listServices":
+        return { case: "listServicesResponse", value: { service: names.map((name) => ({ name })) } };
+      case "fileByFilename": {
+        const found = files.find(({ name }) => name === request.value);
+        return fileResponse(found, `file "${request.value}"`);
+      }
+      case "fileContainingSymbol": {
+        const found = files.find((file) => symbolsInFile(file).includes(request.value));
+        return fileResponse(found, `symbol "${request.value}"`);
+      }
+      case undefined:
+        return failure(status.INVALID_ARGUMENT, "no request");
+      default:
+        return failure(status.NOT_FOUND, "there are no extensions");
+    }
   };
-  return (call) => {
-    call.on("data", (request: Dynamic) => {
-      const messageResponse = answer(request.messageRequest as OneOf);
-      call.write(make("ServerReflectionResponse", { validHost: request.host, originalRequest: request, messageResponse }) as Dynamic);
-    });
-    call.on("end", () => call.end());
+  const handlers: GrpcHandlers<typeof ServerReflection> = {
+    serverReflectionInfo(call) {
+      call.on("data", (request: ServerReflectionRequest) =>
+        call.write({ validHost: request.host, originalRequest: request, messageResponse: respond(request) }),
+      );
+      call.on("end", () => call.end());
+    },
   };
+  return REFLECTION_SERVICES.map((service) => implement(service, handlers));
 }

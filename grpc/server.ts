@@ -1,22 +1,12 @@
-/** A gRPC server: services by their .proto files, with health checks and reflection. */
+/** A gRPC server: the given services, with health checks and reflection. */
 import { isIPv6, type Socket } from "node:net";
-import { type DescMessage, fromBinary, toBinary } from "@bufbuild/protobuf";
-import {
-  logVerbosity,
-  type MethodDefinition,
-  Server,
-  ServerCredentials,
-  type ServiceDefinition,
-  setLogVerbosity,
-  type UntypedHandleCall,
-  type UntypedServiceImplementation,
-} from "@grpc/grpc-js";
-import type { GrpcCatalogue, Dynamic } from "./catalogue.js";
-import { health } from "./health.js";
-import { reflect } from "./reflection.js";
-import { REFLECTION_VERSIONS } from "./standard.js";
+import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from "@grpc/grpc-js";
+import { Health } from "./generated/grpc/health/v1/health_pb.js";
+import { healthService } from "./health.js";
+import { REFLECTION_SERVICES, reflectionServices } from "./reflection.js";
+import { type GrpcService, serviceDefinition } from "./service.js";
 
-export { type handleBidiStreamingCall, type handleServerStreamingCall, type handleUnaryCall, status } from "@grpc/grpc-js";
+export { type handleUnaryCall, status } from "@grpc/grpc-js";
 
 /** All fields are in PEM. */
 export interface GrpcTls {
@@ -27,42 +17,21 @@ export interface GrpcTls {
 }
 
 interface GrpcOptions {
-  readonly catalogue: GrpcCatalogue;
-  /** The methods of each service, by its full name. */
-  readonly services: Readonly<Record<string, Readonly<Record<string, UntypedHandleCall>>>>;
+  readonly services: readonly GrpcService[];
   /** Whether answers are complete yet. */
   readonly serving: () => boolean;
   /** Undefined: without encryption. */
   readonly tls: GrpcTls | undefined;
 }
 
-const written = (type: DescMessage) => (message: Dynamic) => Buffer.from(toBinary(type, message));
-const read = (type: DescMessage) => (bytes: Buffer) => fromBinary(type, bytes) as Dynamic;
-
-const definitionOf = (catalogue: GrpcCatalogue, service: string): ServiceDefinition =>
-  Object.fromEntries(
-    catalogue.service(service).methods.map(({ name, input, output, methodKind }): [string, MethodDefinition<Dynamic, Dynamic>] => [
-      name,
-      {
-        path: `/${service}/${name}`,
-        requestStream: methodKind === "client_streaming" || methodKind === "bidi_streaming",
-        responseStream: methodKind === "server_streaming" || methodKind === "bidi_streaming",
-        requestSerialize: written(input),
-        requestDeserialize: read(input),
-        responseSerialize: written(output),
-        responseDeserialize: read(output),
-      },
-    ]),
-  );
-
-function serverOf({ catalogue, services, serving }: GrpcOptions): Server {
+function serverOf({ services, serving }: GrpcOptions): Server {
   // errors are returned to the caller, and the library would also print them on stderr
   setLogVerbosity(logVerbosity.NONE);
   const server = new Server();
-  const add = (service: string, methods: object): void => server.addService(definitionOf(catalogue, service), methods as UntypedServiceImplementation);
-  for (const [service, methods] of Object.entries(services)) add(service, methods);
-  add("grpc.health.v1.Health", health(catalogue, serving));
-  for (const version of REFLECTION_VERSIONS) add(`grpc.reflection.${version}.ServerReflection`, { ServerReflectionInfo: reflect(catalogue, version) });
+  const descriptors = [...services.map(({ descriptor }) => descriptor), Health, ...REFLECTION_SERVICES];
+  const names = descriptors.map(({ typeName }) => typeName);
+  for (const { descriptor, handlers } of [...services, healthService(names, serving), ...reflectionServices(descriptors)])
+    server.addService(serviceDefinition(descriptor), handlers);
   return server;
 }
 

@@ -42,7 +42,6 @@ const common = {
   external: [...EXTERNAL, "playwright-core"],
   define: {
     MOCKUBE_IS_BUILT: "true",
-    MOCKUBE_CONTROL: JSON.stringify(readFileSync(at("proto/mockube/v1/control.proto"), "utf8")),
   },
   minifySyntax: true,
   minifyWhitespace: true,

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { projectFiles, read } from "./files.js";
 
 /** Files that a program writes: their names are those of Kubernetes, once for each API version. */
-const GENERATED = /^kinds\/schema\/api\//;
+const GENERATED = /^kinds\/schema\/api\/|\/generated\//;
 const sources = projectFiles().filter((f) => /\.tsx?$/.test(f) && !/^(test|examples|languages)\/|\.test\.ts$|\.d\.ts$/.test(f) && !GENERATED.test(f));
 
 /** Names of types that several files declare, each with its files. */

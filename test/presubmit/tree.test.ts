@@ -5,7 +5,7 @@ const files = projectFiles();
 const texts = files.filter((f) => !/\.(png|gif|ico|gz)$/.test(f));
 const sources = files.filter((f) => /\.(m?ts|mjs|go)$/.test(f));
 /** Files that a program writes. */
-const GENERATED = /^kinds\/schema\/api\//;
+const GENERATED = /^kinds\/schema\/api\/|\/generated\//;
 /** This file says the words it looks for. */
 const THIS = "test/presubmit/tree.test.ts";
 

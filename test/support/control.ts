@@ -1,12 +1,7 @@
 import { fromBinary, fromJson, toBinary, toJson } from "@bufbuild/protobuf";
 import { Client, credentials, Metadata, type ServiceError } from "@grpc/grpc-js";
-import { GrpcCatalogue } from "../../grpc/catalogue.js";
-import { protoFile } from "../../grpc/protofile.js";
-import { read } from "../presubmit/files.js";
+import { Control as ControlService } from "../../grpc/generated/mockube/v1/control_pb.js";
 import type { Doc } from "./http.js";
-
-export const SERVICE = "mockube.v1.Control";
-export const CATALOGUE = new GrpcCatalogue([protoFile("mockube/v1/control.proto", read("proto/mockube/v1/control.proto"))]);
 
 /** A client of the control API, generated from its .proto file like a user's, with messages as JSON. */
 export class Control {
@@ -17,11 +12,11 @@ export class Control {
     if (token) this.#metadata.set("authorization", `Bearer ${token}`);
   }
   #types(name: string) {
-    const method = CATALOGUE.service(SERVICE).methods.find((one) => one.name === name);
+    const method = ControlService.methods.find((one) => one.name === name);
     if (!method) throw new Error(`no method ${name}`);
     const write = (fields: Doc) => Buffer.from(toBinary(method.input, fromJson(method.input, fields)));
     const readMessage = (bytes: Buffer) => toJson(method.output, fromBinary(method.output, bytes)) as Doc;
-    return [`/${SERVICE}/${name}`, write, readMessage] as const;
+    return [`/${ControlService.typeName}/${name}`, write, readMessage] as const;
   }
   call(name: string, fields: Doc = {}, deadline = Number.POSITIVE_INFINITY): Promise<Doc> {
     return new Promise((resolve, reject) => {

@@ -3,8 +3,7 @@ import path from "node:path";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { Client, credentials, type ServiceError } from "@grpc/grpc-js";
 import type { Cluster } from "../../cluster/index.js";
-import { CATALOGUE } from "../../etcd/api.js";
-import type { Dynamic } from "../../grpc/catalogue.js";
+import { file_etcd_api_etcdserverpb_rpc as rpc } from "../../grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import type { Doc } from "./http.js";
 
 /** A client of etcd's API, with messages in protobuf's types: bytes, and numbers as bigint. */
@@ -16,9 +15,9 @@ export class Etcd {
   }
   #types(method: string) {
     const [service, name] = method.split("/");
-    const found = CATALOGUE.service(`etcdserverpb.${service}`).methods.find((one) => one.name === name);
+    const found = rpc.services.find((one) => one.name === service)?.methods.find((one) => one.name === name);
     if (!found) throw new Error(`no method ${method}`);
-    const write = (fields: object) => Buffer.from(toBinary(found.input, create(found.input, fields as never) as Dynamic));
+    const write = (fields: object) => Buffer.from(toBinary(found.input, create(found.input, fields as never)));
     return [`/etcdserverpb.${method}`, write, (bytes: Buffer) => fromBinary(found.output, bytes) as Doc] as const;
   }
   call(method: string, fields: object = {}): Promise<Doc> {

@@ -1,11 +1,12 @@
 /** Serves the control API over gRPC, as proto/mockube/v1/control.proto describes it. */
-import { readFileSync } from "node:fs";
 import type { IncomingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
 import { addAbortSignal, Readable } from "node:stream";
-import { GrpcCatalogue } from "../../../grpc/catalogue.js";
+import { create } from "@bufbuild/protobuf";
+import { SourceCodeInfoSchema } from "@bufbuild/protobuf/wkt";
+import { CONTROL_COMMENTS } from "../../../grpc/generated/control-comments.js";
+import { Control } from "../../../grpc/generated/mockube/v1/control_pb.js";
 import { type GrpcFields, inJson, type GrpcJson, type JsonMethod } from "../../../grpc/json.js";
-import { protoFile } from "../../../grpc/protofile.js";
 import { takeGrpc } from "../../../grpc/server.js";
 import type { ControlPlane } from "../../controlplane.js";
 import { controlOf } from "../index.js";
@@ -13,12 +14,8 @@ import { runAuthorized } from "./admit.js";
 import { refusalOf } from "./errors.js";
 import { METHODS, type ControlMethod, requestOf } from "./methods.js";
 
-/** The text of the file, which the bundler's `define` inserts. */
-declare const MOCKUBE_CONTROL: string | undefined;
-const FILE = "mockube/v1/control.proto";
-const text = typeof MOCKUBE_CONTROL === "string" ? MOCKUBE_CONTROL : readFileSync(new URL(`../../../proto/${FILE}`, import.meta.url), "utf8");
-const SERVICE = "mockube.v1.Control";
-const CATALOGUE = new GrpcCatalogue([protoFile(FILE, text)]);
+// so that reflection returns the comments of the .proto file, which document the API
+Control.file.proto.sourceCodeInfo = create(SourceCodeInfoSchema, { location: CONTROL_COMMENTS });
 
 /** How long before a call's deadline the client is told what it still waits for. */
 const BEFORE_DEADLINE_MS = 100;
@@ -57,5 +54,5 @@ const methodOf =
 /** Handles the connections of clients. `serving`: whether the cluster is ready. */
 export function controlOverGrpc(plane: ControlPlane, serving: () => boolean): { enter(socket: Socket): void; stop(): void } {
   const methods = Object.fromEntries(Object.entries(METHODS).map(([name, method]) => [name, methodOf(plane, method)]));
-  return takeGrpc({ catalogue: CATALOGUE, services: { [SERVICE]: inJson(CATALOGUE, SERVICE, methods, refusalOf) }, serving, tls: plane.common.tls });
+  return takeGrpc({ services: [inJson(Control, methods, refusalOf)], serving, tls: plane.common.tls });
 }

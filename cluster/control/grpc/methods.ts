@@ -1,4 +1,5 @@
 /** The methods of `mockube.v1.Control`. Each calls an HTTP route; the entries here say where the names differ. */
+import type { Control } from "../../../grpc/generated/mockube/v1/control_pb.js";
 import type { GrpcJson } from "../../../grpc/json.js";
 import { delayOf } from "../../../server/faults/options.js";
 import type { AuditEvent } from "../../../server/audit/index.js";
@@ -45,7 +46,7 @@ export function requestOf(event: AuditEvent): GrpcJson {
   };
 }
 
-export const METHODS: Readonly<Record<string, ControlMethod>> = {
+export const METHODS: Readonly<Record<Capitalize<keyof typeof Control.method>, ControlMethod>> = {
   CreateFork: { route: "POST forks" },
   ListForks: { route: "GET forks" },
   DeleteFork: { route: "DELETE forks" },

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { METHODS } from "../../../cluster/control/grpc/methods.js";
 import { projectFiles, read } from "../../presubmit/files.js";
 import { until, type Wired, wire } from "../../support/cluster.js";
-import { CATALOGUE, Control, SERVICE } from "../../support/control.js";
+import { Control } from "../../support/control.js";
 import { Api, type Doc } from "../../support/http.js";
 
 let wired: Wired;
@@ -34,7 +34,6 @@ afterAll(async () => {
 
 describe("the control API over gRPC", () => {
   it("has a method for each route of HTTP, and the other way round", () => {
-    expect(Object.keys(METHODS)).toEqual(CATALOGUE.service(SERVICE).methods.map(({ name }) => name));
     const sources = projectFiles().filter((file) => /^cluster\/control\/\w+\.ts$/.test(file));
     const routes = sources.flatMap((file) => [...read(file).matchAll(/"((?:GET|POST|DELETE) [\w/]+)"(?=[(:])/g)].map(([, route]) => route));
     expect(routes.sort()).toEqual(

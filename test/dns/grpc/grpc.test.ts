@@ -1,10 +1,15 @@
-import { create, type DescMessage, fromBinary, type Message, toBinary } from "@bufbuild/protobuf";
+import { create, createRegistry, type DescMessage, fromBinary, type Message, toBinary } from "@bufbuild/protobuf";
 import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 import { Client, credentials, type ServiceError, status } from "@grpc/grpc-js";
 import * as other from "dns-packet";
 import { afterEach, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { CATALOGUE } from "../../../dns/grpc.js";
+import { file_dns } from "../../../grpc/generated/dns_pb.js";
+import { Health } from "../../../grpc/generated/grpc/health/v1/health_pb.js";
+import { REFLECTION_SERVICES } from "../../../grpc/reflection.js";
+
+const registry = createRegistry(file_dns, Health.file, ...REFLECTION_SERVICES.map(({ file }) => file));
+const messageType = (name: string): DescMessage => registry.getMessage(name)!;
 
 const ends: (() => unknown)[] = [];
 afterEach(async () => {
@@ -27,8 +32,8 @@ function call(client: Client, path: string, request: string, response: string, f
   return new Promise((resolve, reject) => {
     client.makeUnaryRequest(
       path,
-      writer(CATALOGUE.message(request)),
-      reader(CATALOGUE.message(response)),
+      writer(messageType(request)),
+      reader(messageType(response)),
       fields,
       (error: ServiceError | null, value?: Message & Fields) => {
         if (error) reject(error);
@@ -90,12 +95,9 @@ describe("DNS over gRPC", () => {
     await expect(check("nobody")).rejects.toMatchObject({ code: status.NOT_FOUND, details: "unknown service" });
     const first = (service: string): Promise<Fields> =>
       new Promise((resolve, reject) => {
-        const stream = client.makeServerStreamRequest(
-          "/grpc.health.v1.Health/Watch",
-          writer(CATALOGUE.message(HEALTH[0])),
-          reader(CATALOGUE.message(HEALTH[1])),
-          { service },
-        );
+        const stream = client.makeServerStreamRequest("/grpc.health.v1.Health/Watch", writer(messageType(HEALTH[0])), reader(messageType(HEALTH[1])), {
+          service,
+        });
         stream.on("error", (error: ServiceError) => error.code !== status.CANCELLED && reject(error));
         stream.once("data", (value: Fields) => {
           stream.cancel();
@@ -109,11 +111,7 @@ describe("DNS over gRPC", () => {
   it.each(["v1", "v1alpha"])("shows its services and their files by reflection %s", async (version) => {
     const { client } = await start(true);
     const name = `grpc.reflection.${version}.ServerReflection`;
-    const stream = client.makeBidiStreamRequest(
-      `/${name}/ServerReflectionInfo`,
-      writer(CATALOGUE.message(`${name}Request`)),
-      reader(CATALOGUE.message(`${name}Response`)),
-    );
+    const stream = client.makeBidiStreamRequest(`/${name}/ServerReflectionInfo`, writer(messageType(`${name}Request`)), reader(messageType(`${name}Response`)));
     const answers: { readonly case: string; readonly value: Fields }[] = [];
     const done = new Promise<void>((resolve, reject) => {
       stream.on("data", (value: Fields) => answers.push(value.messageResponse as (typeof answers)[number]));
@@ -130,7 +128,12 @@ describe("DNS over gRPC", () => {
     stream.end();
     await done;
     const file = (i: number) => fromBinary(FileDescriptorProtoSchema, (answers[i].value.fileDescriptorProto as Uint8Array[])[0]);
-    expect((answers[0].value.service as { readonly name: string }[]).map((service) => service.name)).toEqual(CATALOGUE.services);
+    expect((answers[0].value.service as { readonly name: string }[]).map((service) => service.name)).toEqual([
+      "coredns.dns.DnsService",
+      "grpc.health.v1.Health",
+      "grpc.reflection.v1.ServerReflection",
+      "grpc.reflection.v1alpha.ServerReflection",
+    ]);
     expect(file(1)).toMatchObject({ name: "dns.proto", package: "coredns.dns", service: [{ name: "DnsService", method: [{ name: "Query" }] }] });
     expect(file(2).service[0].method.map((method) => [method.name, method.serverStreaming])).toEqual([
       ["Check", false],
