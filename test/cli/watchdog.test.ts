@@ -8,7 +8,7 @@ describe.skipIf(process.platform === "win32")("after kill -9 of mockube exec", (
   it("its command and the command's children get SIGTERM, and then SIGKILL", async () => {
     // once mockube has answered a request, it has also told the watchdog about the command
     const script = `"$@" >/dev/null && trap 'echo terminated; exit' TERM; (trap '' TERM; echo ready; exec sleep 60) & wait`;
-    const request = [process.execPath, path.join(buildOnce(), "mockube"), "requests"];
+    const request = [process.execPath, path.join(buildOnce(), "mockube"), "clock", "now"];
     const exec = mockube(["exec", "--nodes", "1", "--", "sh", "-c", script, "sh", ...request]);
     await exec.shows(/ready/);
     exec.kill("SIGKILL");
