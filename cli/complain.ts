@@ -3,7 +3,6 @@ import { fileURLToPath } from "node:url";
 import { LinesError } from "../kinds/text.js";
 import { explain } from "./errors.js";
 import { linesOf, tell, warn } from "./print.js";
-import { FOLDER } from "./script/name.js";
 
 /** Says why a command has failed. */
 export function complain(error: unknown): void {
@@ -22,6 +21,7 @@ export function complainOfUsage(text: string): void {
 export function complainOfBug(error: unknown): void {
   const { stack = "" } = error instanceof Error ? error : {};
   warn(String(error));
-  const folder = fileURLToPath(new URL("../cli/", import.meta.url));
-  tell(...linesOf(stack.replaceAll(FOLDER, () => folder)).filter((line) => /^ +at /.test(line)));
+  // stack traces name the bundle by a fixed relative path (entry/load.ts)
+  const located = stack.replace(/(?<=[ (])node_modules\/mockube\/dist\/bundle\/mockube\.cjs/g, () => fileURLToPath(import.meta.url));
+  tell(...linesOf(located).filter((line) => /^ +at /.test(line)));
 }

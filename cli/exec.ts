@@ -13,7 +13,6 @@ import { makeFolder } from "./folder.js";
 import { programsOf } from "./images.js";
 import { withPools } from "./nodepools.js";
 import { warn } from "./print.js";
-import { inlineLess } from "./script/inlining.js";
 import { quote } from "./shell.js";
 import { withWatchdog } from "./watchdog.js";
 
@@ -74,7 +73,6 @@ async function exec(words: string[], given: ClusterFlags & AuditFlags & DataFlag
       shortestStopMs: SHORTEST_STOP_MS,
     });
     try {
-      await inlineLess();
       process.exitCode = await runInTerminal(words, environmentFor(cluster, kubeconfig));
       isKept = keepOnFailure === true && process.exitCode !== 0;
       await exportOnExit(cluster, flags);

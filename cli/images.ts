@@ -6,7 +6,7 @@ import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Programs, WebProgram } from "../cluster/index.js";
 import type { PodProgram } from "../programs/own/types.js";
 
-/** The built command is a script, and scripts have no `import()`: launch.ts passes it in. */
+/** The bundle runs as a `vm.Script`, which has no `import()`: entry/instantiate.ts passes it in. */
 declare const __import: ((url: string) => Promise<unknown>) | undefined;
 const load = (url: string): Promise<unknown> => (typeof __import === "function" ? __import(url) : import(url));
 
@@ -34,7 +34,7 @@ export const addImageFlag = (command: Command): Command =>
 const running = new Map<string, (error: unknown) => void>();
 const files = new Set<string>();
 /** Matches stack traces that contain code of mockube's. */
-const OURS = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:chunks|cli|cluster)[\\/]/;
+const OURS = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:bundle|cli|cluster)[\\/]/;
 
 /**
  * Ends the container whose module is in the stack of an uncaught error, which comes from a timer or a promise. Returns false if the error is not from any

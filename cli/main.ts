@@ -1,7 +1,6 @@
 import { Command, CommanderError } from "commander";
 import { commandsFor } from "./commands.js";
 import { complain, complainOfBug, complainOfUsage } from "./complain.js";
-import { handedOver } from "./envtest/handover.js";
 import { CliError } from "./errors.js";
 import { endFailedContainer } from "./images.js";
 import { endWhenUnread } from "./unread.js";
@@ -40,8 +39,13 @@ async function main(): Promise<void> {
     complainOfBug(error);
     process.exit(1);
   });
-  const etcd = handedOver();
-  if (etcd) return (await import("./envtest/host.js")).hostApiServers(etcd);
+  // the two programs that envtest starts take Go's flags, which Commander cannot parse
+  const [, , name, ...words] = process.argv;
+  if (name === "kube-apiserver") return (await import("./envtest/apiserver.js")).runApiServer(words);
+  if (name === "etcd") {
+    const etcd = await (await import("./envtest/etcd.js")).beginEtcd(words);
+    return (await import("./envtest/host.js")).hostApiServers(etcd);
+  }
   endWhenUnread();
   try {
     await prepare();

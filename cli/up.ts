@@ -3,7 +3,6 @@ import { Command, Option } from "commander";
 import type { Cluster, ClusterOptions } from "../cluster/index.js";
 import type { ServiceAccountOptions } from "../cluster/serviceaccounts.js";
 import { readTextFile } from "../cluster/text-file.js";
-import { parseAllFacts } from "../kinds/schema/index.js";
 import { readTokenFile } from "../server/auth/tokenfile.js";
 import { StorageError, sqliteName } from "../storage/index.js";
 import { versionFor } from "../cluster/versionfile.js";
@@ -35,7 +34,6 @@ import { createLog, LEVELS } from "./log.js";
 import { mustBeFree, openPage, type ClusterPage } from "./page/index.js";
 import { withPools } from "./nodepools.js";
 import { dim, print, tell, warn } from "./print.js";
-import { inlineLess } from "./script/inlining.js";
 import { addServiceAccountFlags, serviceAccountOptions } from "./serviceaccounts.js";
 import { quote } from "./shell.js";
 import { untilSignal } from "./signals.js";
@@ -202,10 +200,6 @@ async function up(given: UpFlags, command: Command): Promise<void> {
   if (flags.from !== undefined) warn(...(await missingClassesIn(cluster)));
   giveBackWhenIdle();
   sayLastLine();
-  // a cluster that starts again may be large, and is ready sooner without this
-  if (cluster.made) await inlineLess();
-  // the first objects of users need more types than a start
-  setImmediate(parseAllFacts);
   if (await Promise.race([signalled.then(() => true), unread, orphaned])) tell("", "Stopping");
   try {
     await exportOnExit(cluster, flags);

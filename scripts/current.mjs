@@ -16,6 +16,7 @@ export const MADE_OF = [
     "cluster",
     "controllers",
     "dns",
+    "entry",
     "etcd",
     "grpc",
     "kinds",

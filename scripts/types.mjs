@@ -14,7 +14,7 @@ export const runners = readdirSync(path.join(root, "cluster/runners"))
   .map((file) => /^(vitest|jest|mocha|node-test)\.ts$/.exec(file)?.[1])
   .filter(Boolean);
 /** The path of the library, relative to them. */
-export const library = (extension) => `../cluster/index${extension}`;
+const library = (extension) => `../cluster/index${extension}`;
 
 /** The types are not checked, because `npm run typecheck` does that, and it takes three times as long. */
 export async function writeTypes(outdir) {

@@ -56,13 +56,13 @@ const UNITS: Readonly<Record<string, bigint>> = {
   m: 60n * SECOND,
   h: 3600n * SECOND,
 };
-const DURATION = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/;
+const DURATION = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+)$/;
 
 /** The nanoseconds of a text such as `1h30m`; undefined when Go would not accept it. Source: time.ParseDuration. */
 export function parseDuration(text: string): bigint | undefined {
   if (!DURATION.test(text)) return undefined;
   let total = 0n;
-  for (const [, whole = "", fraction = "", unit] of text.matchAll(/(\d*)(?:\.(\d*))?(ns|us|µs|μs|ms|s|m|h)/g)) {
+  for (const [, whole = "", fraction = "", unit] of text.matchAll(/(\d*)(?:\.(\d*))?(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/g)) {
     const size = UNITS[unit as string] as bigint;
     if (whole.length > 1000) return undefined;
     // Further digits add less than a nanosecond.

@@ -7,7 +7,6 @@ import { createServer } from "node:http";
 import type { Socket } from "node:net";
 import path from "node:path";
 import { tell } from "../print.js";
-import { handOver } from "./handover.js";
 
 /** The name of the protocol between `kube-apiserver` and `etcd`, for the HTTP upgrade. */
 export const PROTOCOL = "mockube-apiserver";
@@ -36,13 +35,13 @@ const ANSWERS: Readonly<Record<string, string>> = {
 };
 
 /** Listens, and leaves the API server to host.ts. */
-export async function beginEtcd(words: readonly string[]): Promise<void> {
+export async function beginEtcd(words: readonly string[]): Promise<Etcd> {
   if (words.some((word) => /^--?version$/.test(word))) {
     writeSync(1, `etcd Version: ${VERSION}\n`);
     process.exit();
   }
   try {
-    handOver(await startEtcd(words));
+    return await startEtcd(words);
   } catch (error) {
     tell(`etcd: ${(error as Error).message}`);
     process.exit(1);

@@ -15,7 +15,6 @@ import { auditFlagsOf, optionsOf } from "./options.js";
 import { whenOrphaned } from "./parent.js";
 import { servingCertificates, whenSeen } from "./servingcerts.js";
 import { hear, type EnvtestStart, say } from "./wire.js";
-import { inlineLess } from "../script/inlining.js";
 
 /** The folder for objects in etcd's data folder: a control plane that starts there again finds them. */
 const STATE = "mockube";
@@ -92,7 +91,6 @@ async function run(connection: Socket, { words, cwd, controllers, kubernetesVers
     return refuse(connection, (error as Error).message);
   }
   say(connection, { ready: true });
-  await inlineLess();
   await gone;
   await cluster.stop();
   await audit?.close();

@@ -5,8 +5,8 @@ import { KOREAN } from "./koreanphrases.js";
 /** The key of a phrase in a catalogue: `{0} is not Ready`. */
 export const templateOf = ({ english }: Phrase): string => english.map((text, i) => (i === 0 ? text : `{${i - 1}}${text}`)).join("");
 
-/** A particle has another form after a consonant. */
-const PARTICLES = /(.)(이|은|을)\((가|는|를)\)/gu;
+/** A particle has another form after a consonant: 이(가), 은(는), 을(를). */
+const PARTICLES = /(.)(\uc774|\uc740|\uc744)\((\uac00|\ub294|\ub97c)\)/gu;
 const FIRST_SYLLABLE = 0xac00;
 const FINALS = 28;
 /** Digits that end with a consonant when they are read. */
@@ -14,7 +14,7 @@ const CLOSED_DIGITS = "013678";
 
 /** Undefined where only a reader knows how the word sounds. */
 function endsClosed(character: string): boolean | undefined {
-  if (/[가-힣]/.test(character)) return (character.charCodeAt(0) - FIRST_SYLLABLE) % FINALS !== 0;
+  if (/[\uac00-\ud7a3]/.test(character)) return (character.charCodeAt(0) - FIRST_SYLLABLE) % FINALS !== 0;
   return /\d/.test(character) ? CLOSED_DIGITS.includes(character) : undefined;
 }
 

@@ -16,9 +16,8 @@ interface DescriptionsFile {
   readonly parameters: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
-/** In a bundle, this module is in a folder of dist, and the file is one level up. It is not part of the bundle, because few commands read it. */
-declare const MOCKUBE_IS_BUILT: true | undefined;
-const FILE = typeof MOCKUBE_IS_BUILT === "boolean" ? "../descriptions.json" : "./descriptions.json";
+/** The build copies the file next to the bundle. It is not imported, because few commands read it. */
+const FILE = "./descriptions.json";
 
 let loaded: Descriptions | undefined;
 

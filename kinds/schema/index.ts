@@ -1,47 +1,23 @@
-import { readFileSync } from "node:fs";
+import generated from "./facts.json" with { type: "json" };
 import { type BuiltInSchema, builtIn, type KindSchema } from "./schema.js";
 import type { SchemaFacts, FieldFact, StructFact, TypeRef } from "./types.js";
 
 export type { SchemaFacts as Facts, FieldFact, GoScalar as Scalar, GoSpecial as Special, StructFact, TypeRef } from "./types.js";
 
-/** The bundler inserts a function that returns the structs, each as JSON text by its name. When mockube runs from source, the file is read instead. */
-declare const MOCKUBE_FACTS: (() => Record<string, string>) | undefined;
-
-type WrittenStructs = Record<string, StructFact | string | undefined>;
-
-let loaded: WrittenStructs | undefined;
 let byKind: Map<string, string> | undefined;
 const fieldMaps = new Map<string, ReadonlyMap<string, FieldFact>>();
 
-/** Reads the file. */
-export const facts = (): SchemaFacts => JSON.parse(readFileSync(new URL("./facts.json", import.meta.url), "utf8")) as SchemaFacts;
-
-/** The facts of all structs. In the bundle, each is text until it is needed, because a start needs few of them. */
-function structs(): WrittenStructs {
-  loaded ??= typeof MOCKUBE_FACTS === "function" ? MOCKUBE_FACTS() : facts().structs;
-  return loaded;
-}
+/** The generated facts about all API types. */
+export const facts = (): SchemaFacts => generated as unknown as SchemaFacts;
 
 /** The struct with a definition name such as `io.k8s.api.core.v1.Pod`; undefined when there is none. Immutable, the same for every cluster. */
-export function structFact(name: string): StructFact | undefined {
-  const all = structs();
-  const found = all[name];
-  if (typeof found !== "string") return found;
-  const fact = JSON.parse(found) as StructFact;
-  all[name] = fact;
-  return fact;
-}
+export const structFact = (name: string): StructFact | undefined => facts().structs[name];
 
 /** The same for names that must exist: throws an error otherwise. */
 export function mustStruct(name: string): StructFact {
   const found = structFact(name);
   if (!found) throw new Error(`no schema facts of ${name}`);
   return found;
-}
-
-/** Parses what is still text. */
-export function parseAllFacts(): void {
-  for (const name of Object.keys(structs())) structFact(name);
 }
 
 /** The fields by JSON name, in declaration order. Computed once for each struct. Empty for an unknown struct. */
@@ -60,16 +36,12 @@ export const OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
 /** The fact about one field, by struct and JSON name. */
 export const fieldFact = (struct: string, field: string): FieldFact | undefined => fieldsOf(struct).get(field);
 
-/** The kinds with this struct. In text, only this part is parsed. */
-const kindsOf = (struct: StructFact | string | undefined): NonNullable<StructFact["gvk"]> =>
-  typeof struct === "string" ? JSON.parse(/"gvk":(\[[^\]]*\])/.exec(struct)?.[1] ?? "[]") : (struct?.gvk ?? []);
-
 /** The definition name of a kind (lists are kinds too); undefined when the facts do not have it. The legacy group is `""`. */
 export function gvkType(group: string, version: string, kind: string): string | undefined {
   if (!byKind) {
     byKind = new Map();
-    for (const [name, struct] of Object.entries(structs())) {
-      for (const gvk of kindsOf(struct)) byKind.set(`${gvk.group}/${gvk.version}/${gvk.kind}`, name);
+    for (const [name, struct] of Object.entries(facts().structs)) {
+      for (const gvk of struct.gvk ?? []) byKind.set(`${gvk.group}/${gvk.version}/${gvk.kind}`, name);
     }
   }
   return byKind.get(`${group}/${version}/${kind}`);

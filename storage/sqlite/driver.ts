@@ -1,4 +1,3 @@
-import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { StorageError } from "../errors.js";
 import { type BuiltIn, openBuiltIn } from "./builtin.js";
@@ -85,27 +84,8 @@ function betterSqlite3(): SqliteDriver["open"] {
 }
 
 function libsql(): SqliteDriver["open"] {
-  const Installed = withShortReport(() => createRequire(import.meta.url)("libsql") as Libsql);
+  const Installed = createRequire(import.meta.url)("libsql") as Libsql;
   return (file) => openLibsql(Installed, file);
-}
-
-/** The loader of musl; the file exists only if musl is installed. */
-const MUSL = `/lib/ld-musl-${process.arch === "arm64" ? "aarch64" : "x86_64"}.so.1`;
-
-/**
- * Loads libsql with a short process report. libsql reads Node's full report to find out the C library, which takes as long as opening a database. Without musl,
- * it is glibc.
- */
-function withShortReport<T>(load: () => T): T {
-  if (process.platform !== "linux" || existsSync(MUSL)) return load();
-  const { report } = process;
-  const { getReport } = report;
-  report.getReport = () => ({ header: { glibcVersionRuntime: "2" } });
-  try {
-    return load();
-  } finally {
-    report.getReport = getReport;
-  }
 }
 
 /** Loads node:sqlite without Node's warning that it is experimental, because the command reports the SQLite in its own words. */

@@ -47,42 +47,18 @@ function expectLine(end: { code: unknown; stdout: string; stderr: string }, text
   expect(end.code).not.toBe(0);
 }
 
-it.each(["", "await inlineLess();"])("starts from the code that was compiled when it was built %s", (before) => {
-  const scripts = ["mockube.cjs", "programs.cjs", "light.cjs"].map((name) => path.join(buildOnce(), "../dist/cli", name));
-  const look = `import { compileScript } from "${import.meta.resolve("../../cli/script/load.js")}";
-    import { inlineLess } from "${import.meta.resolve("../../cli/script/inlining.js")}";
-    import { cachedDataVersionTag } from "node:v8";
-    const usual = cachedDataVersionTag();
-    ${before}
-    console.log(...process.argv.slice(1).map((file) => compileScript(file).cachedDataRejected), cachedDataVersionTag() === usual);`;
-  // V8 rejects the code in a process with other settings, as this one has
-  const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", look, ...scripts], { encoding: "utf8" });
-  expect(stdout + stderr).toBe(`false false false ${before === ""}\n`);
+it("starts from the code cache that the build has recorded", () => {
+  const look = "const loader = require(process.argv[1]); loader.load(); console.log(loader.isCodeCacheUsed());";
+  const loader = path.join(buildOnce(), "../dist/bundle/load.cjs");
+  // in a new process, because V8 rejects the cache under other flags, such as those of a test worker
+  const { stdout, stderr } = spawnSync(process.execPath, ["-e", look, loader], { encoding: "utf8" });
+  expect(stdout + stderr).toBe("true\n");
 });
 
-it("lets a new thread use the compiled code, too, and inlines less again afterwards", () => {
-  const look = `import { compileScript } from "${import.meta.resolve("../../cli/script/load.js")}";
-    import { inlineLess } from "${import.meta.resolve("../../cli/script/inlining.js")}";
-    import { once } from "node:events";
-    import { cachedDataVersionTag } from "node:v8";
-    import { Worker } from "node:worker_threads";
-    const usual = cachedDataVersionTag();
-    await inlineLess();
-    let timeIsUp;
-    globalThis.setTimeout = (run) => ({ unref: () => (timeIsUp = run) });
-    await once(new Worker("", { eval: true, execArgv: [] }), "online");
-    compileScript(process.argv[1]);
-    const meanwhile = cachedDataVersionTag();
-    timeIsUp();
-    console.log(meanwhile === usual, cachedDataVersionTag() === usual);`;
-  const script = path.join(buildOnce(), "../dist/cli/light.cjs");
-  const { stdout, stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", look, script], { encoding: "utf8" });
-  expect(stdout + stderr).toBe("true false\n");
-});
-
-it.each(["mockube.cjs", "programs.cjs", "light.cjs"])("%s is ASCII, because it is read as latin1", (name) => {
-  const file = path.join(buildOnce(), "../dist/cli", name);
-  expect(readFileSync(file, "latin1") === readFileSync(file, "utf8")).toBe(true);
+// esbuild escapes strings but not regular expressions, where the source has to use \u escapes
+it("has an ASCII bundle, because one other character doubles the memory that V8 needs for its text", () => {
+  const text = readFileSync(path.join(buildOnce(), "../dist/bundle/mockube.cjs"), "utf8");
+  expect(text.match(/^.*\P{ASCII}.*$/gmu)).toBeNull();
 });
 
 describe("CLI: help", () => {

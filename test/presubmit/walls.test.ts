@@ -95,7 +95,7 @@ describe("presubmit: walls", () => {
   it("cluster and cli bring no package of others with them, and nothing imports cli", () => {
     const files = sources.filter((f) => within(f, "cluster") || within(f, "cli"));
     expect(files.flatMap((f) => trespasses(f, importsOf(f)))).toEqual([]);
-    expect(sources.filter((f) => !within(f, "cli") && !within(f, "test") && importsOf(f).some((i) => within(i, "cli")))).toEqual([]);
+    expect(sources.filter((f) => !within(f, "cli") && !within(f, "entry") && !within(f, "test") && importsOf(f).some((i) => within(i, "cli")))).toEqual([]);
   });
   it("a command of the command line begins without the API server", () => {
     const commands = [...read("cli/commands.ts").matchAll(/import\("\.\/(.+)\.js"\)/g)].map(([, file]) => `cli/${file}.ts`);

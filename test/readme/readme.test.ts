@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
@@ -46,7 +46,7 @@ describe("README", () => {
       const home = path.join(folder, "node_modules/mockube");
       mkdirSync(home, { recursive: true });
       writeFileSync(path.join(home, "package.json"), readFileSync(path.join(ROOT, "package.json")));
-      symlinkSync(path.join(buildOnce(), "../dist"), path.join(home, "dist"));
+      cpSync(path.join(buildOnce(), "../dist"), path.join(home, "dist"), { recursive: true });
       writeFileSync(path.join(folder, "example.mjs"), code);
       const output = await shell(`node "${path.join(folder, "example.mjs")}"`, process.env);
       expect(output).toEqual(shown.map(normal));

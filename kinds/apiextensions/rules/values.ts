@@ -31,7 +31,7 @@ const UNITS: readonly (readonly [names: readonly string[], ns: bigint])[] = [
 function duration(text: string): CelValue | CelError {
   let ns = parseDuration(text);
   if (ns === undefined)
-    for (const [, count = "", unit = ""] of text.matchAll(/(\d+)[\t\n\f\r ]*([A-Za-zµ]+)/g)) {
+    for (const [, count = "", unit = ""] of text.matchAll(/(\d+)[\t\n\f\r ]*([A-Za-z\u00b5]+)/g)) {
       const word = unit.toLowerCase();
       for (const [names, size] of UNITS)
         if (names.includes(word) || word.startsWith(names[names.length - 1] as string)) ns = BigInt.asIntN(64, (ns ?? 0n) + BigInt(count) * size);

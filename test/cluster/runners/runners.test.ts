@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -15,7 +15,8 @@ beforeAll(() => {
   const installed = path.join(project, "node_modules/mockube");
   mkdirSync(installed, { recursive: true });
   writeFileSync(path.join(installed, "package.json"), readFileSync(path.join(ROOT, "package.json")));
-  symlinkSync(path.join(buildOnce(), "../dist"), path.join(installed, "dist"));
+  // a copy, because the helpers import the library by the name of the package that they are in
+  cpSync(path.join(buildOnce(), "../dist"), path.join(installed, "dist"), { recursive: true });
   symlinkSync(path.join(ROOT, "node_modules/vitest"), path.join(project, "node_modules/vitest"));
   symlinkSync(path.join(ROOT, "examples"), path.join(project, "examples"));
 }, 180_000);

@@ -45,7 +45,7 @@ function isEmail(text: string): boolean {
 }
 
 /** Units as Scala writes them; names that end in `.*` may have any ending. */
-const UNIT = /^(?:ns|nano.*|us|µs|micro.*|ms|milli.*|s|sec.*|m|min.*|h|hr|hour.*|d|day.*|w|wk|week.*)$/;
+const UNIT = /^(?:ns|nano.*|us|\u00b5s|micro.*|ms|milli.*|s|sec.*|m|min.*|h|hr|hour.*|d|day.*|w|wk|week.*)$/;
 
 function isDuration(text: string): boolean {
   try {
@@ -55,7 +55,7 @@ function isDuration(text: string): boolean {
     if (!(error instanceof TimeError)) throw error;
   }
   let found = false;
-  for (const [, count, unit] of text.matchAll(/(\d+)[\t\n\f\r ]*([A-Za-zµ]*)/g)) {
+  for (const [, count, unit] of text.matchAll(/(\d+)[\t\n\f\r ]*([A-Za-z\u00b5]*)/g)) {
     if (!unit) continue;
     if (Number(count) >= 2 ** 63) return false;
     found ||= UNIT.test(unit.toLowerCase());

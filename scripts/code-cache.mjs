@@ -1,28 +1,21 @@
-// Saves the code that V8 compiles from the scripts in dist/cli, next to each script. It starts a cluster like `mockube up` and one like a test, sends requests, and
-// saves the functions that were used.
-// usage: node scripts/codecache.mjs PATH-OF/cli/main.js
-import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+// Records V8's code cache for the bundle (entry/load.ts). The cache holds only functions that have run, so this script
+// starts a cluster like `mockube up` and one like a test, and sends the usual first requests.
+// usage: node scripts/code-cache.mjs DIST
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import https from "node:https";
+import { createRequire } from "node:module";
 import os from "node:os";
 import path from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { promisify } from "node:util";
 
-const main = path.resolve(process.argv[2]);
+const { load, saveCodeCache } = createRequire(import.meta.url)(path.resolve(process.argv[2], "bundle/load.cjs"));
 const home = mkdtempSync(path.join(os.tmpdir(), "mockube-build-"));
 const kubeconfig = path.join(home, "kubeconfig");
-process.argv.splice(1, 2, main, "up", "--pace", "instant", "--state", path.join(home, "state"), "--port", "0", "--dns-port", "0", "--kubeconfig", kubeconfig);
+process.argv.splice(2, 1, "up", "--pace", "instant", "--state", path.join(home, "state"), "--port", "0", "--dns-port", "0", "--kubeconfig", kubeconfig);
 process.stdout.write = () => true;
 process.stderr.write = () => true;
-const scripts = new Map();
-globalThis.mockubeScripts = scripts;
-const keep = () => {
-  for (const [file, script] of scripts) writeFileSync(`${file}.cache`, script.createCachedData());
-};
 // if no cluster can start, the code that was compiled until then is still useful
-process.on("exit", (code) => code && keep());
-await import(pathToFileURL(main).href);
+process.on("exit", (code) => code && saveCodeCache());
+load().cli();
 
 /** The kubeconfig is written when the cluster is ready. */
 async function access() {
@@ -88,17 +81,14 @@ await ask("PUT", `${maps}/a`, { ...map, data: { a: "c" } });
 await ask("DELETE", `${maps}/a`);
 await ask("DELETE", `${pods}/web-1`);
 
-await promisify(execFile)(process.execPath, [fileURLToPath(new URL("lightcache.mjs", import.meta.url)), main, kubeconfig], { timeout: 60_000 });
-
 // the first steps of a test with its own cluster
-const { startCluster } = await import(pathToFileURL(path.join(path.dirname(main), "../cluster/index.js")).href);
-const cluster = await startCluster();
+const cluster = await load().library().startCluster();
 const fork = await cluster.fork();
 await fork.apply({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" } });
 await fork.settle();
 await fork.get("configmap/a");
 await fork.stop();
 await cluster.stop();
-keep();
+saveCodeCache();
 process.on("exit", () => rmSync(home, { recursive: true, force: true }));
 process.emit("SIGTERM");
