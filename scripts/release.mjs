@@ -70,7 +70,7 @@ const commands = [];
 const wheel = makeWheel({ python: below("languages/python"), server: files, version });
 write(wheel.name, wheel.content);
 
-const made = makePackage(files);
+const made = await makePackage(files);
 write(made.name, made.content);
 commands.push(`npm publish ${path.join(out, made.name)}`, `python3 -m twine upload ${path.join(out, wheel.name)}`);
 

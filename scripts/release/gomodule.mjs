@@ -1,6 +1,6 @@
 // Makes the Go module of languages/go. Its path is that of the repository, where `go get` finds it. In a clone the module is called `mockube`, as the go.mod
 // files of its users say.
-import { zip } from "./zip.mjs";
+import { zip } from "./archives.mjs";
 
 export const FOLDER = "languages/go";
 

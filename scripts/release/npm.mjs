@@ -1,5 +1,5 @@
 // Makes the npm package. It also works as an archive for users with Node: after unpacking, `node package/dist/cli/main.js up` starts a cluster.
-import { tarball } from "./tarball.mjs";
+import { tarball } from "./archives.mjs";
 
 /** Whether users can run this file of the package. */
 export const isProgram = (name) => name === "dist/cli/main.js";
@@ -18,9 +18,9 @@ const means = (entry, file) =>
 export const shipped = (files, manifest) => files.filter((file) => manifest.files.some((entry) => means(entry, file)));
 
 /** `files`: content by name. */
-export function makePackage(files) {
+export async function makePackage(files) {
   const { name, version } = JSON.parse(files.get("package.json"));
   // as `npm pack` does
   const packed = [...files].filter(([file]) => !file.endsWith(".gitignore"));
-  return { name: `${name}-${version}.tgz`, content: tarball(packed, { folder: "package", isProgram }) };
+  return { name: `${name}-${version}.tgz`, content: await tarball(packed, { folder: "package", isProgram }) };
 }

@@ -1,6 +1,6 @@
 // Makes the wheel of languages/python: the plugin, and the built server, which it starts if no other is there. Python needs no build tools for this.
 import { createHash } from "node:crypto";
-import { zip } from "./zip.mjs";
+import { zip } from "./archives.mjs";
 
 /** Reads a value of pyproject.toml, whose strings and lists are also valid JSON. */
 function setting(project, key) {
