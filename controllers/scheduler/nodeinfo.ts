@@ -94,9 +94,6 @@ export class NodeInfo {
   podCount = 0;
   // What was found for the last pod holds for pods with the same requests, until the node changes. Source: the idea of upstream's opportunistic batching.
   hasRoomFor: SchedulerResources | undefined;
-  scoredRequests: SchedulerResources | undefined;
-  scoredNonZero: SchedulerResources | undefined;
-  resourceScore = 0;
 
   constructor(readonly name: string) {}
 
@@ -116,7 +113,6 @@ export class NodeInfo {
   private changed(): void {
     this.podCount = this.pods.size;
     this.hasRoomFor = undefined;
-    this.scoredRequests = undefined;
   }
 
   count(info: PodInfo, sign: 1 | -1): void {

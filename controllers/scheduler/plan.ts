@@ -56,7 +56,7 @@ export function planPod(info: PodInfo, facts: SchedulerFacts, start = 0): Schedu
   const { fitting, choices, rejected, looked } = filterAll(state, all, facts, start);
   if (fitting.length) {
     const preferred = state.devices.length > 0 ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? []) : undefined;
-    const node = chooseNode(info, fitting, facts, preferred);
+    const node = chooseNode({ info, nodes: fitting, facts, deviceScore: preferred });
     return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + looked) % total };
   }
   const counts = new Map<string, number>();

@@ -1,6 +1,6 @@
 /**
- * How well a node suits a pod, among those that fit. Pure and not random: equal nodes are ordered by their number of pods, then by name. Weights are those of
- * the default profile. Source: pkg/scheduler/framework/plugins.
+ * How well a node suits a pod, among those that fit. Pure and not random: equal nodes are ordered by their number of pods, then by name. Names and weights are
+ * those of the default profile. Source: pkg/scheduler/framework/plugins, apis/config/v1/default_plugins.go.
  */
 
 import { untoleratedTaint } from "../runtime/nodes.js";
@@ -11,7 +11,21 @@ import type { NodeInfo, PodInfo } from "./nodeinfo.js";
 import type { SchedulerResources } from "./resources.js";
 import { scoreSpread } from "./spreadscore.js";
 
-const WEIGHT = { taints: 3, nodeAffinity: 2, fit: 1, spread: 2, podAffinity: 2, balance: 1, devices: 2 } as const;
+interface ScoreInput {
+  readonly info: PodInfo;
+  /** The nodes that passed the filters. */
+  readonly nodes: readonly NodeInfo[];
+  readonly facts: SchedulerFacts;
+  /** Only for pods that claim devices. */
+  readonly deviceScore?: (node: NodeInfo) => number;
+}
+
+interface ScorePlugin {
+  readonly name: string;
+  readonly weight: number;
+  /** 0 to 100 for each node, in the order of `nodes`. Undefined: the plugin does not apply to this pod. */
+  score(input: ScoreInput): readonly number[] | undefined;
+}
 
 const free = (wanted: number, size: number): number => (wanted > size ? 0 : Math.floor(((size - wanted) * 100) / size));
 
@@ -36,15 +50,6 @@ export function balanceScore({ requests }: PodInfo, { requested, allocatable }: 
   return 50 + Math.trunc((50 + after - before) / 2);
 }
 
-function resourceScore(info: PodInfo, node: NodeInfo): number {
-  if (node.scoredRequests !== info.requests || node.scoredNonZero !== info.nonZero) {
-    node.resourceScore = WEIGHT.fit * fitScore(info, node) + WEIGHT.balance * balanceScore(info, node);
-    node.scoredRequests = info.requests;
-    node.scoredNonZero = info.nonZero;
-  }
-  return node.resourceScore;
-}
-
 /** Turns raw numbers into 0–100: the largest gets 100, or with `reverse` the smallest. */
 function normalize(raw: number[], reverse = false): number[] {
   const max = Math.max(...raw);
@@ -52,32 +57,70 @@ function normalize(raw: number[], reverse = false): number[] {
   return raw.map((v) => (reverse ? 100 - Math.floor((v * 100) / max) : Math.floor((v * 100) / max)));
 }
 
-/** The best of the nodes; there must be one. `deviceScore`: for pods that claim devices. */
-export function chooseNode(
-  info: PodInfo,
-  nodes: readonly NodeInfo[],
-  { cluster, namespaceLabels, serviceSelector }: SchedulerFacts,
-  deviceScore?: (node: NodeInfo) => number,
-): NodeInfo {
+const untoleratedTaints = ({ pod }: PodInfo, { taints }: NodeInfo): number =>
+  taints?.filter((taint) => untoleratedTaint(pod.spec.tolerations, [taint], ["PreferNoSchedule"])).length ?? 0;
+
+const SCORE_PLUGINS: readonly ScorePlugin[] = [
+  {
+    name: "TaintToleration",
+    weight: 3,
+    score: ({ info, nodes }) =>
+      normalize(
+        nodes.map((node) => untoleratedTaints(info, node)),
+        true,
+      ),
+  },
+  {
+    name: "NodeAffinity",
+    weight: 2,
+    score: ({ info: { pod }, nodes }) => pod.spec.affinity?.nodeAffinity && normalize(nodes.map((node) => preferredNodeScore(pod, node))),
+  },
+  {
+    name: "NodeResourcesFit",
+    weight: 1,
+    score: ({ info, nodes }) => nodes.map((node) => fitScore(info, node)),
+  },
+  {
+    name: "PodTopologySpread",
+    weight: 2,
+    score: ({ info, nodes, facts }) => scoreSpread(info, nodes, facts.cluster, facts.serviceSelector),
+  },
+  {
+    name: "InterPodAffinity",
+    weight: 2,
+    score: ({ info, nodes, facts }) => scoreAffinity(info, nodes, facts.cluster, facts.namespaceLabels),
+  },
+  {
+    name: "DynamicResources",
+    weight: 2,
+    score: ({ nodes, deviceScore }) => deviceScore && normalize(nodes.map(deviceScore)),
+  },
+  {
+    name: "NodeResourcesBalancedAllocation",
+    weight: 1,
+    score: ({ info, nodes }) => nodes.map((node) => balanceScore(info, node)),
+  },
+];
+
+/** The weighted sum of all plugins for each node. */
+function totalScores(input: ScoreInput): number[] {
+  const totals = input.nodes.map(() => 0);
+  for (const plugin of SCORE_PLUGINS) {
+    const scores = plugin.score(input) ?? [];
+    for (let i = 0; i < scores.length; i++) totals[i] += plugin.weight * scores[i];
+  }
+  return totals;
+}
+
+/** The best of the nodes; there must be one. */
+export function chooseNode(input: ScoreInput): NodeInfo {
+  const { nodes } = input;
   if (nodes.length === 1) return nodes[0];
-  const taints = normalize(
-    nodes.map((n) => n.taints?.filter((t) => untoleratedTaint(info.pod.spec.tolerations, [t], ["PreferNoSchedule"])).length ?? 0),
-    true,
-  );
-  const preferred = info.pod.spec.affinity?.nodeAffinity && normalize(nodes.map((n) => preferredNodeScore(info.pod, n)));
-  const spread = scoreSpread(info, nodes, cluster, serviceSelector);
-  const near = scoreAffinity(info, nodes, cluster, namespaceLabels);
-  const devices = deviceScore && normalize(nodes.map(deviceScore));
+  const totals = totalScores(input);
   let best = nodes[0];
   let bestScore = Number.NEGATIVE_INFINITY;
   nodes.forEach((node, i) => {
-    const score =
-      WEIGHT.taints * taints[i] +
-      (preferred ? WEIGHT.nodeAffinity * preferred[i] : 0) +
-      resourceScore(info, node) +
-      WEIGHT.spread * spread[i] +
-      WEIGHT.podAffinity * near[i] +
-      (devices ? WEIGHT.devices * devices[i] : 0);
+    const score = totals[i];
     const better = score - bestScore || best.podCount - node.podCount || (node.name < best.name ? 1 : -1);
     if (better > 0 || bestScore === Number.NEGATIVE_INFINITY) {
       best = node;
