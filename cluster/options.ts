@@ -63,7 +63,7 @@ export interface ClusterOptions extends ServiceAccountOptions {
    */
   readonly publishNodePorts?: boolean | ((warning: string) => void);
   /**
-   * The version of Kubernetes that the cluster is, from "1.33" to "1.36" (the default). It decides about `/version`, the kinds and fields that are served, and
+   * The version of Kubernetes that the cluster is, such as "1.35". Default: the newest one. It decides about `/version`, the kinds and fields that are served, and
    * rules that have changed. A state folder keeps its version, until this option names a newer one.
    */
   readonly kubernetesVersion?: string;

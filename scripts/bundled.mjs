@@ -2,13 +2,15 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
+const kubernetes = JSON.parse(readFileSync(new URL("../kinds/schema/facts.json", import.meta.url), "utf8")).version;
+
 /** Parts of dist/ that are not npm packages. */
 const OTHERS = [
   {
     name: "kubernetes",
-    version: "1.36.3",
+    version: kubernetes.slice(1),
     license: "Apache-2.0",
-    purl: "pkg:golang/k8s.io/kubernetes@v1.36.3",
+    purl: `pkg:golang/k8s.io/kubernetes@${kubernetes}`,
     text: "The names, types and descriptions of the API (descriptions.json, and within the programs) are those of Kubernetes.\nCopyright The Kubernetes Authors. Licensed under the Apache License, Version 2.0: see LICENSE.",
   },
 ];

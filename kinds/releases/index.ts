@@ -1,19 +1,15 @@
 /** The versions of Kubernetes that a cluster can be. Code never compares their numbers: it asks for a fact, such as a feature gate. */
-import { OLDER_RELEASES } from "./facts.js";
+import { NEWEST_RELEASE, OLDER_RELEASES } from "./facts.js";
 import type { ReleaseFacts } from "./types.js";
 
-const NEWEST_VERSION = "1.36";
-
-export type KubernetesVersion = keyof typeof OLDER_RELEASES | typeof NEWEST_VERSION;
+export type KubernetesVersion = keyof typeof OLDER_RELEASES | typeof NEWEST_RELEASE.version;
 
 export interface Release extends ReleaseFacts {
   readonly version: KubernetesVersion;
 }
 
 export const NEWEST: Release = {
-  version: NEWEST_VERSION,
-  gitVersion: "v1.36.3",
-  goVersion: "go1.26.0",
+  ...NEWEST_RELEASE,
   missingResources: [],
   unknownFields: {},
   disabledFields: {},
@@ -32,7 +28,7 @@ export function findRelease(text: string): Release | undefined {
 }
 
 /** The release for an option that has been checked. */
-export const releaseOf = (text: string | undefined): Release => findRelease(text ?? NEWEST_VERSION) ?? NEWEST;
+export const releaseOf = (text: string | undefined): Release => findRelease(text ?? NEWEST.version) ?? NEWEST;
 
 /** Whether a feature gate of the newest version is off in this one. */
 export const lacks = (release: Release, gate: string): boolean => release.disabledGates.includes(gate);

@@ -1,5 +1,6 @@
 /** Sends a probe to the program of a container. Source: pkg/kubelet/prober/prober.go runProbe, with pkg/probe. */
 import type { Clock } from "../../controllers/runtime/types.js";
+import { NEWEST } from "../../kinds/releases/index.js";
 import type { RunningContainer, Containers } from "../../programs/container.js";
 import { notExecutable } from "../course.js";
 import { execID } from "../identity.js";
@@ -23,7 +24,7 @@ interface ProbeTarget {
   readonly clock: Clock;
 }
 
-const AGENT = "kube-probe/1.36";
+const AGENT = `kube-probe/${NEWEST.version}`;
 /** Source: pkg/probe/http RedirectChecker. */
 const MOST_REDIRECTS = 10;
 

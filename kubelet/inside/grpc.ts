@@ -1,6 +1,7 @@
 /** The kubelet's client for gRPC's health protocol. Source: pkg/probe/grpc, grpc's health.proto. */
 import { connect } from "node:http2";
 import type { Duplex } from "node:stream";
+import { NEWEST } from "../../kinds/releases/index.js";
 import type { ProbeResult } from "./asking.js";
 
 const CHECK = "/grpc.health.v1.Health/Check";
@@ -41,7 +42,13 @@ export function isServing(connection: Duplex, service: string, signal: AbortSign
     };
     session.on("error", fail);
     signal.addEventListener("abort", () => fail(new Error("late")), { once: true });
-    const stream = session.request({ ":method": "POST", ":path": CHECK, "content-type": "application/grpc", te: "trailers", "user-agent": "kube-probe/1.36" });
+    const stream = session.request({
+      ":method": "POST",
+      ":path": CHECK,
+      "content-type": "application/grpc",
+      te: "trailers",
+      "user-agent": `kube-probe/${NEWEST.version}`,
+    });
     const chunks: Buffer[] = [];
     let [code, text] = [0, ""];
     const read = (headers: Record<string, unknown>): void => {

@@ -1,5 +1,6 @@
 /** Runs the postStart and preStop hooks of containers. Source: pkg/kubelet/lifecycle/handlers.go. */
 import type { Clock } from "../../controllers/runtime/types.js";
+import { NEWEST } from "../../kinds/releases/index.js";
 import type { LifecycleHandler } from "../../kinds/schema/api/core.v1.js";
 import type { Containers } from "../../programs/container.js";
 import { type PodEvent, withoutTls } from "../events.js";
@@ -22,7 +23,7 @@ async function http({ containers, c, ip, tell }: Hooked, { httpGet }: LifecycleH
   const port = portOf(c.spec, { httpGet: httpGet && { ...httpGet, host: undefined } });
   if (port === undefined) return true;
   const isSecure = scheme === "HTTPS";
-  const target = { isSecure, address: host, port, path, headers, agent: "kube-lifecycle/1.36" };
+  const target = { isSecure, address: host, port, path, headers, agent: `kube-lifecycle/${NEWEST.version}` };
   const ask = (one: ProbeRequest): Promise<unknown> => get(containers, one, new AbortController().signal);
   try {
     await ask(target).catch(async (error) => {

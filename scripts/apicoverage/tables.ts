@@ -1,4 +1,5 @@
 /** Generates parts of docs/API_COVERAGE.md from the registry, the list of kube-apiserver's resources, and the notes. Pure. */
+import { NEWEST } from "../../kinds/releases/index.js";
 import { ALL_VERBS, type Kind } from "../../kinds/kind.js";
 import { type UpstreamResource, upstreamResources } from "../../kinds/upstream.js";
 import { LEFT_OUT, NOTES, type CoverageNote } from "./notes.js";
@@ -76,7 +77,7 @@ function summary(rows: readonly CoverageRow[]): string {
     [no, "are missing (`no`)"],
   ];
   const lines = groups.filter(([size]) => size > 0).map(([size, what], i, all) => `- ${size} ${what}${i < all.length - 1 ? "," : "."}`);
-  return [`kube-apiserver 1.36 serves ${rows.length} resources and subresources by default. In mockube, of these`, "", ...lines].join("\n");
+  return [`kube-apiserver ${NEWEST.version} serves ${rows.length} resources and subresources by default. In mockube, of these`, "", ...lines].join("\n");
 }
 
 /** The error for every request on a resource that mockube does not support. Undefined if it does. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { NEWEST } from "../../kinds/releases/index.js";
 import { facts, fieldFact, fieldsOf, goType, gvkType, mustStruct, structFact } from "../../kinds/schema/index.js";
 import type { TypeRef } from "../../kinds/schema/types.js";
 
@@ -11,7 +12,7 @@ describe("schema facts: the whole", () => {
   const structs = Object.entries(facts().structs);
 
   it("is about one release and all of its served types", () => {
-    expect(facts().version).toBe("v1.36.3");
+    expect(facts().version).toBe(NEWEST.gitVersion);
     expect(structs.length).toBeGreaterThan(600);
     expect(structs.reduce((n, [, s]) => n + s.fields.length, 0)).toBeGreaterThan(2600);
   });
