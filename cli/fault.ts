@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { FAULT_TYPES, OTHER_FAULT_TYPES, REQUEST_FAULT_TYPES } from "../server/faults/options.js";
 import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
 import { print, tell } from "./print.js";
 
@@ -8,12 +9,14 @@ interface FaultRow {
   readonly options: Readonly<Record<string, unknown>>;
 }
 
+const usageOf = (types: typeof REQUEST_FAULT_TYPES): string => types.map((name) => FAULT_TYPES[name].usage).join(`\n${" ".repeat(15)}`);
+
 const EXAMPLES = `
 What is hit:   verb, resource (as for kubectl: pods, po, pods/status), subresource, namespace, name, user; a star may end a value
 How often:     times, skip, chance
-What happens:  error (retryAfterSeconds, message, reason), reset, delayMs; with committed=true after the write is stored
-               watch=cut|gone|silent, stale=cached|all
-Besides:       dns=SERVFAIL|NXDOMAIN|REFUSED|silent name=db.default.svc.cluster.local; claim=data-db-0; node=node-1
+What happens:  ${usageOf(REQUEST_FAULT_TYPES)}
+               error, reset and delay also go with committed=true: after the write is stored
+Besides:       ${usageOf(OTHER_FAULT_TYPES)}
 
 Examples:
   $ mockube fault add verb=update resource=deployments error=409 times=3

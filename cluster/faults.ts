@@ -7,7 +7,7 @@ import type { KindCatalogue } from "../kinds/catalogue.js";
 import { STOPPED } from "../kubelet/node/status.js";
 import { checkOptionNames, wrong } from "../server/faults/check.js";
 import { type HitCount, Faults } from "../server/faults/faults.js";
-import { checkFault, type RequestFault, type Without, withoutUnits } from "../server/faults/options.js";
+import { checkFault, type OnlyFault, type RequestFault, withoutUnits } from "../server/faults/options.js";
 import { type ClaimReference, type ClaimFaultOptions, claimRule, type NameFaultOptions, nameRule } from "../server/faults/others.js";
 import { RequestFaults } from "../server/faults/requests.js";
 import { NODES } from "../controllers/runtime/api.js";
@@ -27,7 +27,7 @@ export interface Fault {
 export type FaultOptions = RequestFault | NameFaultOptions<NameFault> | ClaimFaultOptions;
 
 /** Stops the kubelet of a simulated node, like `mockube node stop`. */
-export interface NodeFault extends Without<"dns" | "claim" | "error"> {
+export interface NodeFault extends OnlyFault<"node"> {
   readonly node: string;
 }
 

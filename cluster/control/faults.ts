@@ -1,9 +1,9 @@
 import type { ControlRoutes } from "../../server/http/control.js";
 import { required } from "../../server/http/control.js";
 import { notFound } from "../../server/errors.js";
+import { FAULT_OPTION_TYPES } from "../../server/faults/options.js";
 import type { ClusterFaults, FaultOptions } from "../faults.js";
 
-const NUMBERS = ["error", "retryAfter", "retryAfterSeconds", "delayMs", "times", "skip", "chance"];
 const SWITCHES: Readonly<Record<string, boolean>> = { true: true, false: false };
 
 /** Reads the options of a fault from a URL: `verb=update&resource=pods&error=409&times=3`. A repeated name makes a list. The options are checked later. */
@@ -12,9 +12,10 @@ function faultFrom(query: URLSearchParams): FaultOptions {
   for (const name of new Set(query.keys())) {
     const texts = query.getAll(name);
     const [text = ""] = texts;
+    const type = FAULT_OPTION_TYPES.get(name);
     if (texts.length > 1) options[name] = texts;
-    else if (NUMBERS.includes(name) || (name === "delay" && /^\d+$/.test(text))) options[name] = text.trim() === "" ? text : Number(text);
-    else if (name === "reset" || name === "committed") options[name] = SWITCHES[text] ?? text;
+    else if (type === "number" || (type === "duration" && /^\d+$/.test(text))) options[name] = text.trim() === "" ? text : Number(text);
+    else if (type === "boolean") options[name] = SWITCHES[text] ?? text;
     else options[name] = text;
   }
   return options as unknown as FaultOptions;

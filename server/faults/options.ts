@@ -1,8 +1,65 @@
-/** The options of faults for requests, and their validation. */
+/** The fault types, and the options and validation of those that hit requests. */
 import { parseDuration } from "../../kinds/time.js";
 import { checkOften, checkWhole, HOW_OFTEN, type HowOften, checkOptionNames, oneOf, wrong } from "./check.js";
 import type { ServedKinds } from "./resources.js";
 import { checkSelection, type RequestSelection, type RequestVerb, SELECTION, VERBS } from "./selection.js";
+
+type OptionType = "text" | "list" | "number" | "boolean" | "duration";
+
+interface FaultType {
+  /** The type of the option that has the fault type's name. */
+  readonly type: OptionType;
+  /** Its line in `mockube fault --help`. */
+  readonly usage: string;
+  /** Set for the types that hit requests. The others validate their own options. */
+  readonly request?: {
+    /** The allowed values of a text. */
+    readonly values?: readonly string[];
+    /** The verbs that it can hit. Default: all. */
+    readonly verbs?: readonly RequestVerb[];
+    /** Whether it can be combined with `delay` and `committed`. */
+    readonly deferrable?: boolean;
+  };
+}
+
+const TYPES = {
+  error: { type: "number", usage: "error=CODE (retryAfterSeconds, message, reason)", request: { deferrable: true } },
+  reset: { type: "boolean", usage: "reset=true", request: { deferrable: true } },
+  delay: { type: "duration", usage: "delay=2s, or delayMs=2000", request: { deferrable: true } },
+  watch: { type: "text", usage: "watch=cut|gone|silent", request: { values: ["cut", "gone", "silent"], verbs: ["watch"] } },
+  stale: { type: "text", usage: "stale=cached|all", request: { values: ["cached", "all"], verbs: ["get", "list", "watch"] } },
+  dns: { type: "text", usage: "dns=SERVFAIL|NXDOMAIN|REFUSED|silent name=db.default.svc.cluster.local" },
+  claim: { type: "list", usage: "claim=data-db-0" },
+  node: { type: "text", usage: "node=node-1" },
+} as const;
+
+type FaultTypeName = keyof typeof TYPES;
+
+/**
+ * All fault types, by the option that selects them. Validation, the parameters of the control API, the audit
+ * annotation and the help text are derived from this table.
+ */
+export const FAULT_TYPES: Readonly<Record<FaultTypeName, FaultType>> = TYPES;
+
+const TYPE_NAMES = Object.keys(FAULT_TYPES) as FaultTypeName[];
+export const REQUEST_FAULT_TYPES = TYPE_NAMES.filter((name) => FAULT_TYPES[name].request);
+export const OTHER_FAULT_TYPES = TYPE_NAMES.filter((name) => !FAULT_TYPES[name].request);
+const DEFERRABLE = REQUEST_FAULT_TYPES.filter((name) => FAULT_TYPES[name].request?.deferrable);
+
+/** The types of all options of a fault. */
+export const FAULT_OPTION_TYPES: ReadonlyMap<string, OptionType> = new Map<string, OptionType>([
+  ...TYPE_NAMES.map((name) => [name, FAULT_TYPES[name].type] as const),
+  ...SELECTION.map((name) => [name, "list"] as const),
+  ...[...HOW_OFTEN, "retryAfter", "retryAfterSeconds", "delayMs"].map((name) => [name, "number"] as const),
+  ["reason", "text"],
+  ["message", "text"],
+  ["committed", "boolean"],
+]);
+
+type Without<K extends string> = { readonly [key in K]?: undefined };
+
+/** Forbids the options that select other fault types. */
+export type OnlyFault<Name extends FaultTypeName> = Without<Exclude<FaultTypeName, Name> | ("delay" extends Name ? never : "delayMs")>;
 
 interface When {
   /** The delay before anything else: milliseconds, or a text such as `2s`. It passes in real time, like the timeouts of clients. */
@@ -13,13 +70,11 @@ interface When {
   readonly committed?: boolean;
 }
 
-export type Without<K extends string> = { readonly [key in K]?: undefined };
-
 /**
  * The client gets an error. A code without a message has kube-apiserver's text; 429, 503 and 504 are those of an API server that is overloaded, shuts down, or
  * waits for etcd.
  */
-export interface ErrorFault extends When, Without<"reset" | "watch" | "stale"> {
+export interface ErrorFault extends When, OnlyFault<"error" | "delay"> {
   readonly error: number;
   readonly reason?: string;
   readonly message?: string;
@@ -29,21 +84,21 @@ export interface ErrorFault extends When, Without<"reset" | "watch" | "stale"> {
   readonly retryAfterSeconds?: number;
 }
 
-type NoError = Without<"error" | "reason" | "message" | "retryAfter" | "retryAfterSeconds">;
+type NoError = Without<"reason" | "message" | "retryAfter" | "retryAfterSeconds">;
 
 /** The connection is reset. */
-interface ResetFault extends When, NoError, Without<"watch" | "stale"> {
+interface ResetFault extends When, NoError, OnlyFault<"reset" | "delay"> {
   readonly reset: true;
 }
 
 /** The answer is delayed, but otherwise right. */
-type DelayFault = When & NoError & Without<"reset" | "watch" | "stale"> & ({ readonly delay: number | string } | { readonly delayMs: number });
+type DelayFault = When & NoError & OnlyFault<"delay"> & ({ readonly delay: number | string } | { readonly delayMs: number });
 
 /**
  * Hits watches, including open ones: "cut" closes the connection, "gone" ends the watch with a 410, "silent" holds back events and bookmarks until the fault
  * ends.
  */
-interface WatchFault extends NoError, Without<"delay" | "delayMs" | "committed" | "reset" | "stale"> {
+interface WatchFault extends NoError, Without<"committed">, OnlyFault<"watch"> {
   readonly watch: "cut" | "gone" | "silent";
 }
 
@@ -51,19 +106,14 @@ interface WatchFault extends NoError, Without<"delay" | "delayMs" | "committed" 
  * Reads return the state at the time when the fault was added, like an API server whose watch cache has stopped. New watches begin at this state, and get no
  * events until the fault ends. "cached": only reads that allow old data, with a `resourceVersion` such as 0. "all": every read, which no real API server does.
  */
-interface StaleFault extends NoError, Without<"delay" | "delayMs" | "committed" | "reset" | "watch"> {
+interface StaleFault extends NoError, Without<"committed">, OnlyFault<"stale"> {
   readonly stale: "cached" | "all";
 }
 
-export type RequestFault = RequestSelection & HowOften & Without<"dns" | "claim" | "node"> & (ErrorFault | ResetFault | DelayFault | WatchFault | StaleFault);
+export type RequestFault = RequestSelection & HowOften & (ErrorFault | ResetFault | DelayFault | WatchFault | StaleFault);
 
-const EFFECTS = ["error", "reset", "delay", "watch", "stale"] as const;
 const OF_ERRORS = ["reason", "message", "retryAfter"] as const;
-const ALL: readonly string[] = [...SELECTION, ...HOW_OFTEN, ...EFFECTS, ...OF_ERRORS, "committed"];
-/** Other kinds of faults, which do not hit requests. */
-const OTHERS = ["dns", "claim", "node"];
-const WATCH_FAULTS = ["cut", "gone", "silent"] as const;
-const STALE_FAULTS = ["cached", "all"] as const;
+const ALL = [...SELECTION, ...HOW_OFTEN, ...REQUEST_FAULT_TYPES, ...OF_ERRORS, "committed", ...OTHER_FAULT_TYPES];
 const WRITES: readonly RequestVerb[] = ["create", "update", "patch", "delete", "deletecollection"];
 const LONGEST_MS = 24 * 3_600_000;
 
@@ -85,24 +135,26 @@ export function withoutUnits<F extends object>(fault: F): F {
 
 /** Throws a 400 with the error and the allowed values. */
 export function checkFault(fault: RequestFault, resources: ServedKinds): void {
-  const given = checkOptionNames(fault, [...ALL, ...OTHERS]);
-  const effects = EFFECTS.filter((name) => name in given);
-  if (effects.length === 0) throw wrong(`a fault needs one of ${oneOf([...EFFECTS, ...OTHERS])}`);
-  // other effects can be delayed
-  const [one, other] = effects.filter((name) => name !== "delay" || "watch" in given || "stale" in given);
+  const given = checkOptionNames(fault, ALL);
+  const effects = typesOf(fault);
+  if (effects.length === 0) throw wrong(`a fault needs one of ${oneOf([...REQUEST_FAULT_TYPES, ...OTHER_FAULT_TYPES])}`);
+  const isDeferrable = effects.every((name) => DEFERRABLE.includes(name));
+  const [one, other] = effects.filter((name) => name !== "delay" || !isDeferrable);
   if (other) throw wrong(`${one} and ${other} do not go together`);
   checkSelection(fault, resources);
   checkOften(fault);
   checkWhole("error", fault.error, 400, 599);
   checkWhole("retryAfter", fault.retryAfter, 0, 86_400);
   if (fault.delay !== undefined) delayOf(fault.delay);
-  if ("reset" in given && given.reset !== true) throw wrong("reset must be true");
+  for (const name of effects) {
+    const { type, request: { values } = {} } = FAULT_TYPES[name];
+    if (type === "boolean" && given[name] !== true) throw wrong(`${name} must be true`);
+    if (values && !values.includes(given[name] as string)) throw wrong(`${name} must be ${oneOf(values)}`);
+  }
   if ("committed" in given && typeof given.committed !== "boolean") throw wrong("committed must be true or false");
-  if ("watch" in given && !WATCH_FAULTS.includes(given.watch as never)) throw wrong(`watch must be ${oneOf(WATCH_FAULTS)}`);
-  if ("stale" in given && !STALE_FAULTS.includes(given.stale as never)) throw wrong(`stale must be ${oneOf(STALE_FAULTS)}`);
   for (const name of OF_ERRORS) if (name in given && !("error" in given)) throw wrong(`${name} goes with error only`);
   for (const name of ["reason", "message"]) if (name in given && typeof given[name] !== "string") throw wrong(`${name} must be a text`);
-  if ("committed" in given && ("watch" in given || "stale" in given)) throw wrong("committed goes with error, reset or delay only");
+  if ("committed" in given && !isDeferrable) throw wrong(`committed goes with ${oneOf(DEFERRABLE)} only`);
   const possible = possibleVerbs(fault);
   for (const verb of [fault.verb ?? []].flat()) if (!possible.includes(verb)) throw wrong(`this fault can hit ${oneOf(possible)}, and not ${verb}`);
 }
@@ -119,10 +171,13 @@ export function delayOf(delay: number | string): number {
   return ms;
 }
 
-function possibleVerbs({ watch, stale, committed }: RequestFault): readonly RequestVerb[] {
-  if (watch !== undefined) return ["watch"];
-  if (stale !== undefined) return ["get", "list", "watch"];
-  return committed ? WRITES : VERBS;
+/** The types that a fault has: one, and possibly `delay`. */
+export const typesOf = (fault: RequestFault): FaultTypeName[] => REQUEST_FAULT_TYPES.filter((name) => fault[name] !== undefined);
+
+function possibleVerbs(fault: RequestFault): readonly RequestVerb[] {
+  const limited = typesOf(fault).flatMap((name) => FAULT_TYPES[name].request?.verbs ?? []);
+  if (limited.length > 0) return limited;
+  return fault.committed ? WRITES : VERBS;
 }
 
 /** The verbs that are hit by default. A conflict is possible only for verbs that change an object. */

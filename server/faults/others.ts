@@ -1,14 +1,12 @@
 /** Faults that do not hit requests: unanswered DNS names, and claims without a volume. */
 import { checkOften, checkTexts, HOW_OFTEN, type HowOften, checkOptionNames, oneOf, wrong } from "./check.js";
 import type { FaultRule } from "./faults.js";
-import type { Without } from "./options.js";
+import type { OnlyFault } from "./options.js";
 import { patternOf } from "./pattern.js";
 import type { OneOrMore } from "./selection.js";
 
-type NoRequest = Without<"error" | "reset" | "delay" | "delayMs" | "watch" | "stale" | "node">;
-
 /** DNS queries to the cluster fail. */
-export interface NameFaultOptions<How extends string = string> extends HowOften, NoRequest, Without<"claim"> {
+export interface NameFaultOptions<How extends string = string> extends HowOften, OnlyFault<"dns"> {
   /** The response code; "silent": no answer. */
   readonly dns: How;
   /** The name in the query: `db.shop.svc.cluster.local`. A star may be at the beginning or at the end. Default: all names. */
@@ -16,7 +14,7 @@ export interface NameFaultOptions<How extends string = string> extends HowOften,
 }
 
 /** Volumes are not provisioned: the claim gets an Event, and the provisioner retries. */
-export interface ClaimFaultOptions extends HowOften, NoRequest, Without<"dns"> {
+export interface ClaimFaultOptions extends HowOften, OnlyFault<"claim"> {
   /** Names of claims; a star at the end matches any rest: `data-db-*`. */
   readonly claim: OneOrMore<string>;
   readonly namespace?: OneOrMore<string>;

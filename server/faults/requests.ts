@@ -1,5 +1,5 @@
 import { type FaultHit, type HitCount, Faults, type FaultRule } from "./faults.js";
-import { type RequestFault, verbsOf } from "./options.js";
+import { FAULT_TYPES, type RequestFault, typesOf, verbsOf } from "./options.js";
 import type { ServedKinds } from "./resources.js";
 import { type Selectable, compileRequestSelection } from "./selection.js";
 
@@ -91,14 +91,11 @@ export const FAULT_ANNOTATION = "mockube.dev/fault";
 
 /** A text such as `fault-1: error 504, committed`. */
 export function describeHit({ id, effect: { fault } }: ChosenHit): string {
-  const { error, reset, delay, watch, stale, committed } = fault;
-  const parts = [
-    error !== undefined && `error ${error}`,
-    reset && "reset",
-    delay !== undefined && `delay ${delay}${typeof delay === "number" ? "ms" : ""}`,
-    watch && `watch ${watch}`,
-    stale && `stale ${stale}`,
-    committed && "committed",
-  ];
-  return `${id}: ${parts.filter(Boolean).join(", ")}`;
+  const parts = typesOf(fault).map((name) => {
+    const value = fault[name];
+    const unit = FAULT_TYPES[name].type === "duration" && typeof value === "number" ? "ms" : "";
+    return value === true ? name : `${name} ${value}${unit}`;
+  });
+  if (fault.committed) parts.push("committed");
+  return `${id}: ${parts.join(", ")}`;
 }

@@ -1,7 +1,7 @@
 /** The methods of `mockube.v1.Control`. Each calls an HTTP route; the entries here say where the names differ. */
 import type { Control } from "../../../grpc/generated/mockube/v1/control_pb.js";
 import type { GrpcJson } from "../../../grpc/json.js";
-import { delayOf } from "../../../server/faults/options.js";
+import { delayOf, FAULT_OPTION_TYPES } from "../../../server/faults/options.js";
 import type { AuditEvent } from "../../../server/audit/index.js";
 
 export interface ControlMethod {
@@ -15,17 +15,19 @@ export interface ControlMethod {
   readonly answer?: (answer: any) => GrpcJson;
 }
 
-const many = <T>(value: T | readonly T[] | undefined): readonly T[] => [value ?? []].flat() as readonly T[];
-const MANY = ["verb", "resource", "subresource", "namespace", "name", "user", "claim"];
-
 interface FaultMessage {
-  readonly options: Readonly<Record<string, GrpcJson>> & { readonly delay?: number | string };
+  readonly options: Readonly<Record<string, GrpcJson>>;
+}
+
+function faultOption(name: string, value: GrpcJson): GrpcJson {
+  const type = FAULT_OPTION_TYPES.get(name);
+  if (type === "duration") return `${delayOf(value as number | string) / 1000}s`;
+  return type === "list" && !Array.isArray(value) ? [value] : value;
 }
 
 function faultOf({ options, ...rest }: FaultMessage): GrpcJson {
-  const lists = Object.fromEntries(MANY.filter((name) => name in options).map((name) => [name, [...many(options[name])]]));
-  const delay = options.delay === undefined ? {} : { delay: `${delayOf(options.delay) / 1000}s` };
-  return { ...rest, options: { ...options, ...lists, ...delay } };
+  const given = Object.entries(options).filter(([, value]) => value !== undefined);
+  return { ...rest, options: Object.fromEntries(given.map(([name, value]) => [name, faultOption(name, value)])) };
 }
 
 export function requestOf(event: AuditEvent): GrpcJson {
