@@ -28,6 +28,8 @@ function start(ctx: ControllerContext): RunningController {
     reconcile: createReconcile(deps),
   });
   pods.addIndex(BY_NODE, (pod) => (pod.spec.nodeName && controllerOf(pod)?.kind === "DaemonSet" ? [pod.spec.nodeName] : []));
+  const setsOn = (node: string): Set<string> =>
+    new Set(pods.byIndex(BY_NODE, node).map((pod) => `${pod.metadata.namespace}/${controllerOf(pod)?.name}`));
 
   /** A node's change concerns the sets that must add or remove a pod there, and those whose counts are out of date. Source: syncNodeUpdate. */
   const nodeQueue = createQueue(ctx, {
@@ -36,7 +38,7 @@ function start(ctx: ControllerContext): RunningController {
     reconcile: async (name) => {
       const node = nodes.get("", name);
       if (!node) return;
-      const there = new Set(pods.byIndex(BY_NODE, name).map((pod) => `${pod.metadata.namespace}/${controllerOf(pod)?.name}`));
+      const there = setsOn(name);
       for (const set of sets.list()) {
         const { run, stay } = shouldRun(set, node);
         const scheduled = there.has(keyOf(set));
@@ -54,7 +56,11 @@ function start(ctx: ControllerContext): RunningController {
     revisions.handle({ ...dependents, add: (revision) => !controllerOf(revision) && dependents.add(revision) }),
     nodes.handle({
       canWait: true,
-      add: (node) => nodeQueue.add(node.metadata.name ?? ""),
+      add: ({ metadata: { name = "" } }) => {
+        nodeQueue.add(name);
+        // the pods of a node that was deleted and created again were not counted in between
+        for (const key of setsOn(name)) queue.add(key);
+      },
       update: (node, old) => {
         const same = semanticEqual(node.metadata.labels, old.metadata.labels) && semanticEqual(node.spec?.taints, old.spec?.taints);
         if (!same) nodeQueue.add(node.metadata.name ?? "");

@@ -20,6 +20,8 @@ describe("a cluster keeps its invariants", { timeout: 300_000 }, () => {
       "restart 0",
       "restore 0; rest",
     ]));
+  it("when a node with a DaemonSet's pod is deleted before a fork, and created again in it", () =>
+    expectInvariants(["apply default agent 1 nginx:1.27", "remove-node node-0", "fork", "repair-node node-0", "rest"]));
   it("when the clock is set back while a pod starts", () => expectInvariants(["apply default web 1 nginx:1.27", "set-clock -100000; rest"], { pace: "real" }));
   it("when it restarts on an earlier clock while an init container runs", () => expectInvariants(["apply default api 1 nginx:1.27", "restart -4000; rest"]));
 });

@@ -131,9 +131,12 @@ export const setStopped = (instance: Instance, node: string, stopped: boolean): 
 export async function drain(instance: Instance, node: string): Promise<void> {
   await setCordoned(instance, node, true);
   const pods = instance.cluster.client.resource(core("pods"));
+  const namespaces = await listAll(instance.cluster, "namespaces");
   for (const { metadata, spec } of await listAll(instance.cluster, "pods")) {
     if (spec.nodeName !== node || metadata.ownerReferences?.[0].kind === "DaemonSet") continue;
     const { namespace, name } = metadata;
+    // kube-apiserver refuses evictions in a terminating namespace, and kubectl drain leaves such pods to the namespace controller
+    if (namespaces.some((each) => each.metadata.name === namespace && each.metadata.deletionTimestamp)) continue;
     await ignoreNotFound(pods.createSubresource(namespace, name, "eviction", { apiVersion: "policy/v1", kind: "Eviction", metadata: { namespace, name } }));
   }
 }
