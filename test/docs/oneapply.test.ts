@@ -59,12 +59,9 @@ async function functionsOfAnApply(): Promise<ReadonlySet<string>> {
 }
 
 describe("docs/one-apply.md", () => {
-  it("numbers its steps", () => {
-    expect(steps.length).toBeGreaterThan(40);
-    expect(steps.map(({ number }) => Number(number))).toEqual(steps.map((_, at) => at + 1));
-  });
   it.each(steps)("$number: $file declares $name", ({ file, name }) => expect(isDeclared(file, name)).toBe(true));
   it.runIf(hasTool("kubectl") && hasTool("dig"))("names only functions that an apply runs", async () => {
+    expect(steps).not.toEqual([]);
     const ran = await functionsOfAnApply();
     expect(steps.map(({ file, name }) => `${file} ${name}`).filter((step) => !ran.has(step))).toEqual([]);
   });

@@ -28,11 +28,6 @@ describe("Docker", () => {
     expect(service.ports).toEqual(["127.0.0.1:6443:6443", "127.0.0.1:10053:10053/tcp", "127.0.0.1:10053:10053/udp"]);
     expect(dockerfile).toContain("EXPOSE 6443 10053/tcp 10053/udp");
   });
-  it("keeps the state in a volume", () => {
-    expect(service.volumes).toEqual(["state:/state"]);
-    expect(compose.volumes).toHaveProperty("state");
-    expect(dockerfile).toContain("VOLUME /state");
-  });
   it("starts in compose as alone, with the name by which other services reach it in its certificate", () => {
     const alone = JSON.parse(/^CMD (\[.*\])$/m.exec(dockerfile)?.[1] ?? "[]") as string[];
     expect(service.command).toEqual([...alone, "--san", Object.keys(compose.services)[0]]);

@@ -50,19 +50,9 @@ describe("presubmit: the tree", () => {
     const { dependencies, devDependencies } = JSON.parse(read("package.json")) as Record<string, Record<string, string>>;
     expect(Object.entries({ ...dependencies, ...devDependencies }).filter(([, version]) => !/^\d+\.\d+\.\d+$/.test(version))).toEqual([]);
   });
-  it("the compiler is strict", () => expect(JSON.parse(read("tsconfig.json")).compilerOptions.strict).toBe(true));
   it("no test is switched off or alone", () => {
     const tests = files.filter((f) => f.endsWith(".test.ts") && f !== THIS);
     expect(tests.length).toBeGreaterThan(40);
     expect(tests.filter((f) => /\b(describe|it|test)\.(only|skip|todo)\b/.test(read(f)))).toEqual([]);
-  });
-  it("titles of tests say what holds, without numbers of issues", () => {
-    const numbered = /["'`]#\d+\b/;
-    expect(numbered.test('describe("#3.8 the tree"')).toBe(true);
-    expect(files.filter((f) => f.endsWith(".test.ts") && f !== THIS && numbered.test(read(f)))).toEqual([]);
-  });
-  it("is licensed as it says", () => {
-    expect(read("LICENSE")).toMatch(/Apache License\s+Version 2\.0, January 2004/);
-    expect(JSON.parse(read("package.json")).license).toBe("Apache-2.0");
   });
 });

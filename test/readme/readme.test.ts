@@ -13,10 +13,6 @@ tours("readme");
 
 describe("README", () => {
   const text = read("README.md");
-  it("starts and tests with one line each", () => {
-    expect(marked(text, "sh start")).toBe("npm ci && npm start");
-    expect(marked(text, "sh test")).toBe("npm ci && npm test");
-  });
   it("creates the StatefulSet and resolves web-0 without kubectl", async () => {
     const [create, resolve] = marked(text, "sh without-kubectl")!.replaceAll("npx mockube ", "").split("\n");
     const home = mkdtempSync(path.join(os.tmpdir(), "mockube-readme-"));

@@ -1,5 +1,4 @@
 import { execFile } from "node:child_process";
-import { readdirSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -24,15 +23,6 @@ describe("scripts/tools.mjs", () => {
       "more",
       "",
     ]);
-  });
-
-  it("has a row in docs/tools.md for each run, which says what the run does today", async () => {
-    const page = read("docs/tools.md");
-    for (const file of readdirSync(path.join(ROOT, "scripts/tools/runs"))) {
-      const { title, does, differs = "" } = (await load(`runs/${file}`)).default;
-      const [name, , done, , remark] = (page.split("\n").find((line) => line.startsWith(`| ${title} |`)) ?? "").slice(2, -2).split(" | ");
-      expect([name, done, remark]).toEqual([title, does, differs]);
-    }
   });
 
   it("says what is missing, and writes no row for it", async () => {

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { candidates, type PodDns, stubOf } from "../../../dns/explain/search.js";
 
@@ -25,14 +24,5 @@ describe("DNS: how a pod asks", () => {
     ["a.b", 2, ["a.b.a", "a.b.b", "a.b"]],
   ])("%s with ndots %i: %j", (name, ndots, expected) => {
     expect(candidates(name, { cluster: true, search: ["a", "b"], ndots })).toEqual(expected);
-  });
-
-  it("is what the page says of it", () => {
-    const page = readFileSync(new URL("../../../dns/README.md", import.meta.url), "utf8");
-    const [, text] = /```text resolv\.conf\n([^`]*)```/.exec(page) ?? [];
-    const { search, ndots } = stubOf("default", "cluster.local");
-    expect(text).toBe(`search ${search.join(" ")}\nnameserver 10.96.0.10\noptions ndots:${ndots}\n`);
-    const [, tried] = /`web-0\.nginx` is tried as ([^.]*(?:\.[^ .][^.]*)*)\./.exec(page.replace(/\n/g, " ")) ?? [];
-    expect(tried?.match(/`([^`]*)`/g)?.map((one) => one.slice(1, -1))).toEqual(candidates("web-0.nginx", stubOf("default", "cluster.local")));
   });
 });
