@@ -54,12 +54,14 @@ const cjs = {
   banner: { js: '"use strict"; const __moduleUrl = require("url").pathToFileURL(__filename).href;' },
 };
 
-// The product. entry/instantiate.ts describes the function around it.
+// The product, inside the function that entry/instantiate.ts describes. As in a UMD file, the function is exported
+// where there is a `module`, and is the value of the script otherwise.
+const EXPORT_FACTORY = '((factory) => (typeof module === "object" ? (module.exports = factory) : factory))';
 await build({
   ...cjs,
   entryPoints: { "bundle/mockube": "entry/bundle.ts" },
-  banner: { js: "module.exports = function (module, require, __moduleUrl, __import) {" },
-  footer: { js: "};" },
+  banner: { js: `${EXPORT_FACTORY}(function (module, require, __moduleUrl, __import) {` },
+  footer: { js: "});" },
   supported: { "dynamic-import": false },
 });
 copyFileSync(at("kinds/schema/descriptions.json"), `${outdir}/bundle/descriptions.json`);
