@@ -119,10 +119,10 @@ const text6 = (bytes: readonly number[]): string => {
   return start < 0 ? hex(words) : `${hex(words.slice(0, start))}::${hex(words.slice(start + length))}`;
 };
 
-const textOf = (bytes: readonly number[], is4: boolean): string => (is4 ? bytes.slice(12).join(".") : text6(bytes));
+const formatAddress = (bytes: readonly number[], is4: boolean): string => (is4 ? bytes.slice(12).join(".") : text6(bytes));
 
 /** The canonical text, as net.IP.String prints it: mapped addresses as IPv4. */
-export const ipText = (ip: ParsedIP): string => textOf(ip.bytes, ip.is4);
+export const ipText = (ip: ParsedIP): string => formatAddress(ip.bytes, ip.is4);
 
 /** Parses "address/length" sloppily. */
 export function parseCIDRSloppy(text: string): ParsedCIDR | undefined {
@@ -145,7 +145,7 @@ export function parseCIDRSloppy(text: string): ParsedCIDR | undefined {
 /** Canonical text of the network, as net.IPNet.String. */
 export const cidrText = (c: ParsedCIDR): string => {
   const mapped = c.bits === 128 && c.ip.is4 && c.prefix >= 96;
-  return `${textOf(c.network, c.bits === 32 || mapped)}/${mapped ? c.prefix - 96 : c.prefix}`;
+  return `${formatAddress(c.network, c.bits === 32 || mapped)}/${mapped ? c.prefix - 96 : c.prefix}`;
 };
 
 /** Whether the network contains the address. */

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import Fastify from "fastify";
-import { makeCertificates } from "../server/auth/ca.js";
+import { generateCertificates } from "../server/auth/ca.js";
 import { driver } from "../storage/sqlite/driver.js";
 
 /**
@@ -21,7 +21,7 @@ const insert = db.prepare("INSERT INTO log (key, value) VALUES (?, ?)");
 const select = db.prepare("SELECT value FROM log WHERE key = ? ORDER BY revision DESC LIMIT 1").pluck();
 const all = db.prepare("SELECT value FROM log WHERE key >= ? AND key < ?").pluck();
 
-const { ca, server } = makeCertificates(["localhost"], ["127.0.0.1"], Date.now());
+const { ca, server } = generateCertificates(["localhost"], ["127.0.0.1"], Date.now());
 const app = Fastify({ https: server, forceCloseConnections: true });
 app.removeAllContentTypeParsers();
 app.addContentTypeParser("*", { parseAs: "buffer" }, (_request, body, done) => done(null, body));

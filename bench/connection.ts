@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import type { ServerAccess } from "../cluster/access.js";
-import { type Remote, remoteServer } from "../cluster/remote.js";
+import { type RestTransport, createTransport } from "../cluster/remote.js";
 
 const JSON_TYPE = "application/json";
 
@@ -34,7 +34,7 @@ export class BenchConnection {
   #inBody = false;
   #parts: Buffer[] = [];
 
-  private constructor(socket: Socket, { host }: URL, headers: Awaited<ReturnType<Remote["headers"]>>) {
+  private constructor(socket: Socket, { host }: URL, headers: Awaited<ReturnType<RestTransport["headers"]>>) {
     this.#socket = socket;
     const lines = Object.entries({ Host: host, ...headers }).flatMap(([name, value]) => [value].flat().map((one) => `${name}: ${one}\r\n`));
     this.#head = lines.join("");
@@ -45,7 +45,7 @@ export class BenchConnection {
 
   /** Rejects if no server listens or TLS fails. */
   static async open(access: ServerAccess): Promise<BenchConnection> {
-    const server = remoteServer(access);
+    const server = createTransport(access);
     const headers = await server.headers();
     const socket = await server.connect();
     socket.setNoDelay(true);

@@ -22,13 +22,13 @@ export async function simulateUser(api: BenchApi, namespace: string, isOver: () 
   const following = follower.follow();
   try {
     const { written, turn } = await work(api, namespace, maps, isOver);
-    const wanted = textOf(written);
+    const wanted = serializeContents(written);
     const { items } = await api.json("GET", own);
-    const found = textOf(new Map(items.map((object: BenchDocument) => [object.metadata.name, object.data.b])));
+    const found = serializeContents(new Map(items.map((object: BenchDocument) => [object.metadata.name, object.data.b])));
     if (found !== wanted) throw new Error(`written: ${wanted}; there is ${found}`);
-    for (let i = 0; i < 100 && !follower.fault && textOf(follower.known) !== wanted; i++) await pause(50);
+    for (let i = 0; i < 100 && !follower.fault && serializeContents(follower.known) !== wanted; i++) await pause(50);
     if (follower.fault) throw new Error(follower.fault);
-    if (textOf(follower.known) !== wanted) throw new Error(`written: ${wanted}; a watch showed ${textOf(follower.known)}`);
+    if (serializeContents(follower.known) !== wanted) throw new Error(`written: ${wanted}; a watch showed ${serializeContents(follower.known)}`);
     return turn;
   } finally {
     follower.stop();
@@ -69,4 +69,4 @@ async function work(api: BenchApi, namespace: string, maps: string, isOver: () =
   return { written, turn };
 }
 
-const textOf = (known: ConfigMapContents): string => JSON.stringify([...known].sort(([a], [b]) => (a < b ? -1 : 1)));
+const serializeContents = (known: ConfigMapContents): string => JSON.stringify([...known].sort(([a], [b]) => (a < b ? -1 : 1)));

@@ -1,9 +1,9 @@
 import path from "node:path";
-import type { AdmissionSettings, AdmissionSwitches } from "../server/pipeline/admission/switches.js";
+import type { AdmissionSettings, AdmissionPluginFlags } from "../server/pipeline/admission/switches.js";
 import { warn } from "./print.js";
 
 /** Adds what the file of `--admission-control-config-file` says to the switches. Files that it names are looked for in the same folder. */
-export async function admissionSettings(file: string | undefined, switches: AdmissionSwitches = {}): Promise<AdmissionSettings> {
+export async function admissionSettings(file: string | undefined, switches: AdmissionPluginFlags = {}): Promise<AdmissionSettings> {
   if (!file) return switches;
   const { readConfiguration } = await import("../server/pipeline/admission/configuration.js");
   const { readYamlText } = await import("../cluster/data/documents.js");

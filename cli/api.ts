@@ -3,7 +3,7 @@ import { homedir } from "node:os";
 import path from "node:path";
 import type { Command } from "commander";
 import type { ServerAccess } from "../cluster/access.js";
-import type { Remote } from "../cluster/remote.js";
+import type { RestTransport } from "../cluster/remote.js";
 import { about, CliError } from "./errors.js";
 import { decodeText, LinesError } from "../kinds/text.js";
 import { DEFAULT_STATE } from "./flags.js";
@@ -78,10 +78,10 @@ export async function connect(files: string | readonly string[], isOwn = false, 
   const access = await readKubeconfig(files, context).catch((error: Error) => {
     throw about(`${file} cannot be read as a kubeconfig`, error);
   });
-  const { remoteServer } = await import("../cluster/remote.js");
+  const { createTransport: remoteServer } = await import("../cluster/remote.js");
   const server = remoteServer(isOwn ? { ...access, proxy: false } : access);
-  const send = (...asking: Parameters<Remote["ask"]>): ReturnType<Remote["ask"]> =>
-    server.ask(...asking).catch((error: NodeJS.ErrnoException) => {
+  const send = (...asking: Parameters<RestTransport["request"]>): ReturnType<RestTransport["request"]> =>
+    server.request(...asking).catch((error: NodeJS.ErrnoException) => {
       if (error instanceof LinesError) throw new CliError(error.lines);
       throw new CliError(`nobody answers at ${access.url} (${error.code ?? error.message}), where ${file} says that the cluster is`);
     });
@@ -93,7 +93,7 @@ export async function connect(files: string | readonly string[], isOwn = false, 
   };
 }
 
-type Send = Remote["ask"];
+type Send = RestTransport["request"];
 
 async function* lines(send: Send, route: string): AsyncGenerator<string> {
   const { createInterface } = await import("node:readline");

@@ -2,8 +2,8 @@ import os from "node:os";
 import path from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { ClusterOptions } from "../cluster/index.js";
-import { hostOf } from "../cluster/names.js";
-import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGES, PACES } from "../cluster/options.js";
+import { normalizeHost } from "../cluster/names.js";
+import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, PACES } from "../cluster/options.js";
 import { PODS_MODES, type PodsMode } from "../dns/plugins/kubernetes/answer.js";
 import { findRelease, KUBERNETES_VERSIONS, NEWEST } from "../kinds/releases/index.js";
 import { CliError } from "./errors.js";
@@ -55,7 +55,7 @@ export function number(max: number): (text: string) => number {
 /** An address or the name of a host. */
 export function host(text: string): string {
   try {
-    return hostOf(text);
+    return normalizeHost(text);
   } catch {
     throw new InvalidArgumentError("write an IP address or the name of a host, without https:// and without a port.");
   }
@@ -83,7 +83,7 @@ export function addClusterFlags(command: Command, pace: string): Command {
     .addOption(new Option("--pace <name>", "how long simulated steps take").choices([...PACES]).default(pace))
     .addOption(
       new Option("--images <which>", "any: every image exists and runs. known: a version that never existed cannot be pulled")
-        .choices([...IMAGES])
+        .choices([...IMAGE_MODES])
         .default("known"),
     )
     .addOption(new Option("--authorization <mode>", "who decides what users may do").choices([...AUTHORIZATION_MODES]).default("RBAC"))

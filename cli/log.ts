@@ -1,11 +1,11 @@
-import type { Log } from "../cluster/index.js";
+import type { Logger } from "../cluster/index.js";
 import { quietJson } from "../kinds/text.js";
 
 /** Levels of --log-level, quietest first. */
 export const LEVELS = ["silent", "error", "warn", "info", "debug"] as const;
 
 /** A pino logger on stderr, loaded only if the level asks for one. */
-export async function createLog(level: string): Promise<Log | undefined> {
+export async function createLog(level: string): Promise<Logger | undefined> {
   if (level === "silent") return undefined;
   const { default: pino } = await import("pino");
   const stderr = pino.destination({ dest: 2, sync: false });

@@ -76,7 +76,7 @@ async function poolInFile(file: string, pool: string | undefined): Promise<NodeT
 async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   const { count, pool, nodePools, capacity } = flags;
   if (capacity) {
-    const { capacityProblems } = await import("../cluster/nodepools.js");
+    const { validateCapacity: capacityProblems } = await import("../cluster/nodepools.js");
     const problems = [...capacityProblems(capacity, "--capacity ")];
     if (problems.length > 0) throw new CliError(problems);
   }

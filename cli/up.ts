@@ -5,7 +5,7 @@ import type { ServiceAccountOptions } from "../cluster/serviceaccounts.js";
 import { readTextFile } from "../cluster/text-file.js";
 import { readTokenFile } from "../server/auth/tokenfile.js";
 import { StorageError, sqliteName } from "../storage/index.js";
-import { versionFor } from "../cluster/versionfile.js";
+import { resolveKubernetesVersion } from "../cluster/versionfile.js";
 import { unsupportedNodeMessage } from "../cluster/node-version.js";
 import { admissionSettings } from "./admission.js";
 import { type AuditFlags, addAuditFlags, auditLog } from "./audit.js";
@@ -192,7 +192,7 @@ async function up(given: UpFlags, command: Command): Promise<void> {
       await cluster.stop();
       throw error;
     });
-  const version = versionFor(flags.memory ? undefined : flags.state, flags.kubernetesVersion);
+  const version = resolveKubernetesVersion(flags.memory ? undefined : flags.state, flags.kubernetesVersion);
   progress.done(`mockube is ready (Kubernetes ${version}, ${((performance.now() - started) / 1000).toFixed(2)} s)`);
   print(...(await summary(cluster, flags, page)));
   warn(...notices);

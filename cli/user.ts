@@ -7,7 +7,7 @@ import { type ClusterApi, addTargetFlags, connect, kubeconfigFiles, kubeconfigOf
 import { CliError } from "./errors.js";
 import { print, printFile, tell } from "./print.js";
 import { quote } from "./shell.js";
-import type { Credential } from "../cluster/users.js";
+import type { UserCredential } from "../cluster/users.js";
 
 interface AddFlags extends TargetFlags {
   readonly group?: readonly string[];
@@ -54,7 +54,7 @@ async function addUser(name: string, flags: AddFlags, command: Command): Promise
   if (flags.role !== undefined) await bind(api, name, flags.role, namespace);
   const query = new URLSearchParams({ name, ...(flags.for ? { for: flags.for } : {}) });
   for (const group of flags.group ?? []) query.append("group", group);
-  const user = (await requireSuccess(api.ask("POST", `/mockube/users?${query}`))) as Credential;
+  const user = (await requireSuccess(api.ask("POST", `/mockube/users?${query}`))) as UserCredential;
   const where = flags.merge ? await merge(files, user, namespace) : await write(output, api, user, namespace);
   const until = user.expires.slice(0, 16).replace("T", " ");
   const say = output === "-" && !flags.merge ? tell : print;
@@ -79,7 +79,7 @@ async function bind(api: ClusterApi, name: string, role: string, namespace: stri
 
 /** Refuses to replace a file that is not a kubeconfig of the same user. */
 async function mayReplace(file: string, name: string): Promise<void> {
-  const { contextOf } = await import("../cluster/kubeconfig/text.js");
+  const { contextName: contextOf } = await import("../cluster/kubeconfig/text.js");
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return "";
     throw error;
@@ -88,8 +88,8 @@ async function mayReplace(file: string, name: string): Promise<void> {
     throw new CliError(`${file} is there already and holds something else: choose another file with --output, or --merge`);
 }
 
-async function write(file: string, { access }: ClusterApi, user: Credential, namespace: string): Promise<string> {
-  const { userKubeconfig } = await import("../cluster/kubeconfig/text.js");
+async function write(file: string, { access }: ClusterApi, user: UserCredential, namespace: string): Promise<string> {
+  const { renderUserKubeconfig: userKubeconfig } = await import("../cluster/kubeconfig/text.js");
   const text = userKubeconfig({ server: access.url, ca: access.insecure ? undefined : access.ca?.toString() }, user, namespace);
   if (file === "-") printFile(text);
   else await writeFile(file, text, { mode: 0o600 });
@@ -97,7 +97,7 @@ async function write(file: string, { access }: ClusterApi, user: Credential, nam
 }
 
 /** Adds the user to the first file that has a current context, because kubectl uses that context. */
-async function merge(files: readonly string[], user: Credential, namespace: string): Promise<string> {
+async function merge(files: readonly string[], user: UserCredential, namespace: string): Promise<string> {
   const { addUser } = await import("../cluster/kubeconfig/index.js");
   const context = quote(await addUser(files, user, namespace));
   // kubectl does not know the context if KUBECONFIG is not set or names other files
@@ -114,7 +114,7 @@ interface RbacBinding {
 }
 
 /** The rights that the user has in addition to those of every user. */
-async function rightsOf(api: ClusterApi, { name, groups }: Credential): Promise<string> {
+async function rightsOf(api: ClusterApi, { name, groups }: UserCredential): Promise<string> {
   const spec = { user: name, groups: [...groups, "system:authenticated"], resourceAttributes: { verb: "*", group: "*", resource: "*" } };
   const review = await requireSuccess(api.ask("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec }));
   if (review.status.allowed) return `${name} may do everything`;

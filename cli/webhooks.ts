@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type ClusterOptions, WEBHOOKS_MODES } from "../cluster/options.js";
-import { programsOf } from "../cluster/services.js";
+import { parseServiceOverrides } from "../cluster/services.js";
 
 export interface WebhookFlags {
   readonly service?: NonNullable<ClusterOptions["services"]>;
@@ -30,7 +30,7 @@ function service(text: string, before: Readonly<Record<string, string>> = {}): R
   if (address === undefined || more.length > 0) throw new InvalidArgumentError("write it as NAME.NAMESPACE=HOST:PORT, such as webhook.default=127.0.0.1:9443.");
   if (Object.hasOwn(before, name)) throw new InvalidArgumentError(`${name} is named twice.`);
   try {
-    programsOf({ [name]: address });
+    parseServiceOverrides({ [name]: address });
   } catch (error) {
     throw new InvalidArgumentError(`${(error as Error).message}.`);
   }

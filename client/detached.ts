@@ -1,7 +1,7 @@
 import type { KubeObject } from "../kinds/object.js";
 import type { Client, ResourceClient, ResourceRef } from "./client.js";
 
-const CALLS = [
+const METHODS = [
   "get",
   "list",
   "create",
@@ -22,4 +22,4 @@ export const bindClient = (client: Client): Client => ({
 });
 
 export const bindResource = <T extends KubeObject>(resource: ResourceClient<T>): ResourceClient<T> =>
-  Object.fromEntries(CALLS.map((name) => [name, (resource[name] as () => unknown).bind(resource)])) as unknown as ResourceClient<T>;
+  Object.fromEntries(METHODS.map((name) => [name, (resource[name] as () => unknown).bind(resource)])) as unknown as ResourceClient<T>;

@@ -67,7 +67,7 @@ export abstract class IndexedInformer implements Informer {
   }
 
   /** Updates the indexes for all changes first, so that handlers see a consistent state. */
-  protected tell(changes: readonly InformerChange[]): void {
+  protected dispatch(changes: readonly InformerChange[]): void {
     for (const { key, before, object, isDeleted } of changes)
       for (const index of this.#indexes.values()) index.change(key, before, isDeleted ? undefined : object);
     for (const { before, object, isDeleted } of changes)

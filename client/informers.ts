@@ -2,47 +2,47 @@ import { isConvertedOutside, storageKey, storagePrefix, type Kind } from "../kin
 import type { KubeObject } from "../kinds/object.js";
 import { KINDS } from "../kinds/registry.js";
 import { serves } from "../kinds/releases/index.js";
-import { readWrittenObject, isReadable, objectOf } from "../server/pipeline/objects.js";
+import { readWrittenObject, isReadable, decodeEntry } from "../server/pipeline/objects.js";
 import type { Services } from "../server/pipeline/types.js";
 import type { KeyValue, StoreEvent, Watcher } from "../storage/store.js";
 import type { Informer, InformerHandler, Informers, ResourceRef } from "./client.js";
 import { IndexedInformer } from "./indexed.js";
-import type { OldObjects } from "./oldobjects.js";
+import type { DeferredInitialSync } from "./oldobjects.js";
 
 /**
  * Informers that read the store directly. They get events in the turn of the commit, so they are never behind a write that their user has awaited. They use the
  * parsed objects of the store's entries, which takes no extra memory. When a kind is removed, so is its informer. `old`: only in a large cluster that starts again.
  */
-export function createInformers(services: Services, old?: OldObjects): Informers {
-  const made = new Map<string, StoreInformer>();
-  const unfollow = services.kinds.follow(({ added, removed }) => {
+export function createInformers(services: Services, old?: DeferredInitialSync): Informers {
+  const informers = new Map<string, StoreInformer>();
+  const unsubscribe = services.kinds.follow(({ added, removed }) => {
     for (const kind of removed) {
-      const id = idOf(kind);
-      const next = added.find((one) => idOf(one) === id);
-      if (next) made.get(id)?.become(next);
+      const id = gvrKey(kind);
+      const next = added.find((one) => gvrKey(one) === id);
+      if (next) informers.get(id)?.updateKind(next);
       else {
-        made.get(id)?.stop();
-        made.delete(id);
+        informers.get(id)?.stop();
+        informers.delete(id);
       }
     }
   });
   return {
     informer<T extends KubeObject>(ref: ResourceRef): Informer<T> {
-      const id = idOf(ref);
-      let informer = made.get(id);
+      const id = gvrKey(ref);
+      let informer = informers.get(id);
       if (!informer) {
         // a controller can follow a kind that the cluster's version of Kubernetes does not serve yet: no object ever comes
-        const kind = services.kinds.find(ref.group, ref.version, ref.resource) ?? KINDS.find((one) => idOf(one) === id && !serves(services.kinds.release, one));
+        const kind = services.kinds.find(ref.group, ref.version, ref.resource) ?? KINDS.find((one) => gvrKey(one) === id && !serves(services.kinds.release, one));
         if (!kind) throw new Error(`no informer for ${id}: not served`);
         informer = new StoreInformer(services, kind, old);
-        made.set(id, informer);
+        informers.set(id, informer);
       }
       return informer as unknown as Informer<T>;
     },
     stop() {
-      unfollow();
-      for (const informer of made.values()) informer.stop();
-      made.clear();
+      unsubscribe();
+      for (const informer of informers.values()) informer.stop();
+      informers.clear();
     },
   };
 }
@@ -51,20 +51,20 @@ export function createInformers(services: Services, old?: OldObjects): Informers
  * Shows custom objects in the version in which they were written: an informer cannot wait for a conversion webhook, and must not fail if it cannot convert.
  * Users of these informers read only metadata, where a conversion can change nothing but labels and annotations.
  */
-const shown = (entry: KeyValue, kind: Kind): KubeObject => {
-  if (!isConvertedOutside(kind) && isReadable(entry, kind)) return objectOf(entry, kind);
+const decodeForInformer = (entry: KeyValue, kind: Kind): KubeObject => {
+  if (!isConvertedOutside(kind) && isReadable(entry, kind)) return decodeEntry(entry, kind);
   entry.memo ??= readWrittenObject(entry, kind);
   return entry.memo as KubeObject;
 };
 
 /** Whether the JSON contains one of the texts. Always true for an object that is parsed already, because the handler can check that itself. */
-function mentions(entry: KeyValue, texts: readonly string[] | undefined): boolean {
+function containsAny(entry: KeyValue, texts: readonly string[] | undefined): boolean {
   if (!texts || entry.memo !== undefined) return true;
   const content = entry.content ?? entry.bytes;
   return texts.some((text) => content.includes(text));
 }
 
-const idOf = (ref: ResourceRef): string => `${ref.group}/${ref.version}/${ref.resource}`;
+const gvrKey = (ref: ResourceRef): string => `${ref.group}/${ref.version}/${ref.resource}`;
 
 class StoreInformer extends IndexedInformer {
   private readonly watcher: Watcher;
@@ -72,20 +72,20 @@ class StoreInformer extends IndexedInformer {
   constructor(
     private readonly services: Services,
     private kind: Kind,
-    private readonly old: OldObjects | undefined,
+    private readonly old: DeferredInitialSync | undefined,
   ) {
     super();
-    this.watcher = services.store.watch({ prefix: storagePrefix(kind), after: services.store.revision, onEvents: (events) => this.take(events) });
+    this.watcher = services.store.watch({ prefix: storagePrefix(kind), after: services.store.revision, onEvents: (events) => this.handleEvents(events) });
   }
 
   get(namespace: string, name: string): KubeObject | undefined {
     const entry = this.services.store.get(storageKey(this.kind, namespace, name));
-    return entry && shown(entry, this.kind);
+    return entry && decodeForInformer(entry, this.kind);
   }
 
   list(namespace = ""): readonly KubeObject[] {
     const prefix = storagePrefix(this.kind) + (namespace && this.kind.namespaced ? `${namespace}/` : "");
-    return this.services.store.list(prefix).entries.map((entry) => shown(entry, this.kind));
+    return this.services.store.list(prefix).entries.map((entry) => decodeForInformer(entry, this.kind));
   }
 
   protected get resource(): string {
@@ -93,26 +93,26 @@ class StoreInformer extends IndexedInformer {
   }
 
   protected entries(): [string, KubeObject][] {
-    return this.services.store.list(storagePrefix(this.kind)).entries.map((entry) => [entry.key, shown(entry, this.kind)]);
+    return this.services.store.list(storagePrefix(this.kind)).entries.map((entry) => [entry.key, decodeForInformer(entry, this.kind)]);
   }
 
   handle(handler: InformerHandler<KubeObject>, mentioning?: readonly string[]): () => void {
     this.handlers.add(handler);
-    if (handler.add && mentioning?.length !== 0) this.tellExisting(handler, mentioning);
+    if (handler.add && mentioning?.length !== 0) this.replayExisting(handler, mentioning);
     return () => this.handlers.delete(handler);
   }
 
-  private tellExisting(handler: InformerHandler<KubeObject>, mentioning: readonly string[] | undefined): void {
+  private replayExisting(handler: InformerHandler<KubeObject>, mentioning: readonly string[] | undefined): void {
     const prefix = storagePrefix(this.kind);
     const tell = (entry: KeyValue): void => {
-      if (this.handlers.has(handler) && mentions(entry, mentioning)) handler.add?.(shown(entry, this.kind));
+      if (this.handlers.has(handler) && containsAny(entry, mentioning)) handler.add?.(decodeForInformer(entry, this.kind));
     };
-    if (this.old) this.old.tellExisting(prefix, tell, handler.canWait === true);
+    if (this.old) this.old.replayExisting(prefix, tell, handler.canWait === true);
     else for (const entry of this.services.store.list(prefix).entries) tell(entry);
   }
 
   /** Uses a changed definition of the kind from now on. */
-  become(kind: Kind): void {
+  updateKind(kind: Kind): void {
     this.kind = kind;
   }
 
@@ -121,12 +121,12 @@ class StoreInformer extends IndexedInformer {
     this.handlers.clear();
   }
 
-  private take(events: readonly StoreEvent[]): void {
-    this.tell(
+  private handleEvents(events: readonly StoreEvent[]): void {
+    this.dispatch(
       events.map(({ key, type, previous, entry }) => ({
         key,
-        before: previous && shown(previous, this.kind),
-        object: shown(entry, this.kind),
+        before: previous && decodeForInformer(previous, this.kind),
+        object: decodeForInformer(entry, this.kind),
         isDeleted: type === "delete",
       })),
     );

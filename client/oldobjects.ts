@@ -1,11 +1,11 @@
 /** In a large cluster that starts again, most objects are as the controllers left them. Their first look at those can wait until new work is done. */
-import { pagesOf } from "../storage/pages.js";
+import { listPages } from "../storage/pages.js";
 import type { KeyValue, Store } from "../storage/store.js";
 
 /** The number of objects in one step. */
-const STEP = 256;
+const PAGE_SIZE = 256;
 
-export class OldObjects {
+export class DeferredInitialSync {
   readonly #store: Pick<Store, "list" | "revision">;
   /** The revision when the cluster began to serve clients. */
   #upTo = 0;
@@ -18,15 +18,15 @@ export class OldObjects {
   }
 
   /** All that exists now is old. */
-  mark(): void {
+  markRevision(): void {
     this.#upTo = this.#store.revision;
   }
 
   /** Whether a handler is just being told of an old object. Queues put such keys behind all others. */
   readonly isOldWork = (): boolean => this.#isTelling;
 
-  /** Tells a new handler of the entries below a prefix. If it can wait, it hears of the old ones in `tellRest`. */
-  tellExisting(prefix: string, tell: (entry: KeyValue) => void, canWait: boolean): void {
+  /** Tells a new handler of the entries below a prefix. If it can wait, it hears of the old ones in `replayDeferred`. */
+  replayExisting(prefix: string, tell: (entry: KeyValue) => void, canWait: boolean): void {
     const waiting = canWait ? this.#waiting : undefined;
     waiting?.push({ prefix, tell });
     const { entries } = this.#store.list(prefix);
@@ -34,9 +34,9 @@ export class OldObjects {
   }
 
   /** Tells the waiting handlers of all objects, in their present state. It pauses after each step. */
-  *tellRest(): Generator<void, void> {
+  *replayDeferred(): Generator<void, void> {
     for (const { prefix, tell } of this.#waiting ?? [])
-      for (const entries of pagesOf(this.#store, prefix, STEP)) {
+      for (const entries of listPages(this.#store, prefix, PAGE_SIZE)) {
         this.#tell(entries, tell);
         yield;
       }

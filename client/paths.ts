@@ -3,26 +3,26 @@ import { nameIsPathSegment } from "../apimachinery/names.js";
 import { badRequest } from "../server/errors.js";
 import type { ResourceRef } from "./client.js";
 
-function checkSegment(what: string, text: string): string {
+function validatePathSegment(what: string, text: string): string {
   const faults = nameIsPathSegment(text, false);
   if (faults.length > 0) throw badRequest(`invalid ${what} ${quote(text)}: [${faults.join(" ")}]`);
   return text;
 }
 
 /** Refuses a name that would change the path it is put in. Without a name, a request would be about all objects. Source: client-go rest/request.go Name. */
-export function checkedName(name = ""): string {
+export function validateResourceName(name = ""): string {
   if (name === "") throw badRequest("resource name may not be empty");
-  return checkSegment("resource name", name);
+  return validatePathSegment("resource name", name);
 }
 
 /** The same for a namespace, which may be empty. Source: client-go rest/request.go Namespace. */
-export const checkedNamespace = (namespace: string): string => checkSegment("namespace", namespace);
+export const validateNamespaceSegment = (namespace: string): string => validatePathSegment("namespace", namespace);
 
 /** The path of one object in a collection, such as `/api/v1/nodes`. */
-export const objectPath = (collection: string, name: string | undefined): string => `${collection}/${encodeURIComponent(checkedName(name))}`;
+export const objectPath = (collection: string, name: string | undefined): string => `${collection}/${encodeURIComponent(validateResourceName(name))}`;
 
 /** The path of a resource's objects in a namespace, or in all with ""; of one object; or of an object's subresource. */
 export function resourcePath({ group, version, resource }: ResourceRef, namespace: string, name = "", subresource = ""): string {
-  const parts = [version, ...(namespace ? ["namespaces", checkedNamespace(namespace)] : []), resource, name, subresource].filter(Boolean);
+  const parts = [version, ...(namespace ? ["namespaces", validateNamespaceSegment(namespace)] : []), resource, name, subresource].filter(Boolean);
   return [group ? `/apis/${group}` : "/api", ...parts.map(encodeURIComponent)].join("/");
 }

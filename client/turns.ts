@@ -1,9 +1,9 @@
 /** Runs tasks in the order of the calls, and only a limited number at once. */
-export type InTurn = <T>(work: () => Promise<T>) => Promise<T>;
+export type Limiter = <T>(work: () => Promise<T>) => Promise<T>;
 
-export function createTurns(atOnce = 1): InTurn {
+export function createLimiter(concurrency = 1): Limiter {
   const waiting: (() => void)[] = [];
-  let free = atOnce;
+  let free = concurrency;
   return async (work) => {
     if (free > 0) free--;
     else await new Promise<void>((resolve) => waiting.push(resolve));

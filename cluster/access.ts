@@ -1,7 +1,7 @@
 /** How a kubeconfig says to reach an API server. Source: client-go tools/clientcmd client_config.go ClientConfig, rest/transport.go TransportConfig. */
 import { readFile } from "node:fs/promises";
 import { type ExecPlugin, execPlugin } from "./execcredential.js";
-import { type KubeconfigSelection, chooseContext } from "./kubeconfig/choose.js";
+import { type KubeconfigSelection, selectContext } from "./kubeconfig/choose.js";
 import { KubeconfigError } from "./kubeconfig/error.js";
 import type { KubeconfigCluster, KubeconfigUser } from "./kubeconfig/fields.js";
 import { loadKubeconfigs } from "./kubeconfig/load.js";
@@ -44,11 +44,11 @@ export interface ImpersonationConfig {
  * KubeconfigError for what client-go refuses or mockube does not support, and those of the system.
  */
 export async function readKubeconfig(files: string | readonly string[], chosen?: string): Promise<ServerAccess> {
-  return accessOf(chooseContext(await loadKubeconfigs([files].flat()), chosen));
+  return buildServerAccess(selectContext(await loadKubeconfigs([files].flat()), chosen));
 }
 
-async function accessOf({ context, cluster, user }: KubeconfigSelection): Promise<ServerAccess> {
-  const url = addressOf(cluster.server);
+async function buildServerAccess({ context, cluster, user }: KubeconfigSelection): Promise<ServerAccess> {
+  const url = parseServerUrl(cluster.server);
   const access: ServerAccess = {
     url,
     as: user?.as ? { user: user.as, uid: user["as-uid"], groups: user["as-groups"], extra: user["as-user-extra"] } : undefined,
@@ -57,15 +57,15 @@ async function accessOf({ context, cluster, user }: KubeconfigSelection): Promis
   };
   // credentials are not sent without TLS, where others could read them
   if (url.startsWith("http:")) return access;
-  const ca = await bytesOf(cluster["certificate-authority-data"], cluster["certificate-authority"]);
+  const ca = await dataOrFile(cluster["certificate-authority-data"], cluster["certificate-authority"]);
   const insecure = cluster["insecure-skip-tls-verify"];
   if (ca && insecure) throw new KubeconfigError("specifying a root certificates file with the insecure flag is not allowed");
   const server = { ...access, ca, insecure, servername: cluster["tls-server-name"] || undefined };
-  return user ? { ...server, ...(await identityOf(user, cluster, ca)) } : server;
+  return user ? { ...server, ...(await loadUserCredentials(user, cluster, ca)) } : server;
 }
 
 /** Source: client-go rest/url_utils.go DefaultServerURL. */
-function addressOf(server: string): string {
+function parseServerUrl(server: string): string {
   const whole = /^[a-z][a-z0-9+.-]*:\/\//i.test(server) ? server : `http://${server}`;
   const { protocol, host, pathname, username } = URL.canParse(whole) ? new URL(whole) : ({} as Partial<URL>);
   if (!host || (whole !== server && pathname !== "/")) throw new KubeconfigError(`host must be a URL or a host:port pair: "${server}"`);
@@ -75,17 +75,17 @@ function addressOf(server: string): string {
   return `${protocol}//${host}${pathname}`.replace(/\/+$/, "");
 }
 
-const bytesOf = async (data: Buffer, file: string): Promise<Buffer | undefined> => (data.length > 0 ? data : file ? readFile(file) : undefined);
+const dataOrFile = async (data: Buffer, file: string): Promise<Buffer | undefined> => (data.length > 0 ? data : file ? readFile(file) : undefined);
 
-async function identityOf(user: KubeconfigUser, cluster: KubeconfigCluster, ca: Buffer | undefined): Promise<Partial<ServerAccess>> {
+async function loadUserCredentials(user: KubeconfigUser, cluster: KubeconfigCluster, ca: Buffer | undefined): Promise<Partial<ServerAccess>> {
   const { tokenFile, username, password, "auth-provider": provider } = user;
   if (provider) throw new KubeconfigError(`no Auth Provider found for name "${provider.name}"`);
   const token = user.token || (tokenFile && (await readFile(tokenFile, "utf8")).trim());
   if (tokenFile && !token) throw new KubeconfigError(`read empty token from file "${tokenFile}"`);
   const login = username || password ? { username, password } : undefined;
   if (token && login) throw new KubeconfigError("username/password or bearer token may be set, but not both");
-  const cert = await bytesOf(user["client-certificate-data"], user["client-certificate"]);
-  const key = cert && (await bytesOf(user["client-key-data"], user["client-key"]));
+  const cert = await dataOrFile(user["client-certificate-data"], user["client-certificate"]);
+  const key = cert && (await dataOrFile(user["client-key-data"], user["client-key"]));
   const { "client-certificate": certFile, "client-key": keyFile } = user;
   const certificateFiles = certFile && keyFile ? { cert: certFile, key: keyFile } : undefined;
   const plugin = user.exec && execPlugin(user.exec, cluster, ca);

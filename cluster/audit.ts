@@ -1,15 +1,15 @@
-import type { Log } from "../controllers/runtime/types.js";
+import type { Logger } from "../controllers/runtime/types.js";
 import {
   type AuditEvent,
   type AuditPolicy,
   checkPolicy,
-  createTrail,
+  createAuditSink,
   DEFAULT_POLICY,
-  eventOf,
+  toAuditEvent,
   FORMATS,
   type Format,
   readPolicy,
-  type Trail,
+  type AuditSink,
 } from "../server/audit/index.js";
 import { sorted } from "../server/audit/event.js";
 
@@ -26,13 +26,13 @@ export interface AuditSettings {
 }
 
 /** Opens the audit log of these settings. Error: an invalid policy. */
-export async function openAudit({ onEvent, lines, policy }: AuditSettings, now: () => number, log: Log): Promise<Trail> {
-  const wanted = await policyFrom(policy, (text) => log.warn({}, text));
-  const listeners: Parameters<typeof createTrail>[2][number][] = [];
+export async function openAudit({ onEvent, lines, policy }: AuditSettings, now: () => number, log: Logger): Promise<AuditSink> {
+  const wanted = await loadPolicy(policy, (text) => log.warn({}, text));
+  const listeners: Parameters<typeof createAuditSink>[2][number][] = [];
   if (onEvent)
     listeners.push((event) => {
       try {
-        onEvent(eventOf(event));
+        onEvent(toAuditEvent(event));
       } catch (error) {
         // an error of the caller's function goes unhandled, as with any listener, but ends no request
         queueMicrotask(() => {
@@ -44,21 +44,21 @@ export async function openAudit({ onEvent, lines, policy }: AuditSettings, now: 
     const format = FORMATS[lines.format ?? "json"];
     listeners.push((event) => lines.write(format(event)));
   }
-  return createTrail(wanted, now, listeners);
+  return createAuditSink(wanted, now, listeners);
 }
 
 /** The annotation with the fork that an event comes from. Events of the cluster itself do not have it. */
-const FORK = "mockube.dev/fork";
+const FORK_ANNOTATION = "mockube.dev/fork";
 
 /** The same log for a fork. `url`: the address at which the fork listens. */
-export const auditOfFork = ({ judge, tell }: Trail, now: () => number, url: () => string): Trail => ({
-  judge,
+export const createForkAuditLog = ({ evaluatePolicy: judge, emit: tell }: AuditSink, now: () => number, url: () => string): AuditSink => ({
+  evaluatePolicy: judge,
   now,
   // an event from a fork of a fork has the annotation already
-  tell: ({ tail, ...event }) => tell({ ...event, tail: { ...tail, annotations: sorted({ [FORK]: url(), ...tail.annotations }) } }),
+  emit: ({ tail, ...event }) => tell({ ...event, tail: { ...tail, annotations: sorted({ [FORK_ANNOTATION]: url(), ...tail.annotations }) } }),
 });
 
-async function policyFrom(policy: AuditSettings["policy"], warn: (text: string) => void): Promise<AuditPolicy> {
+async function loadPolicy(policy: AuditSettings["policy"], warn: (text: string) => void): Promise<AuditPolicy> {
   if (policy === undefined) return DEFAULT_POLICY;
   if (typeof policy === "string") return readPolicy(policy, warn);
   checkPolicy(policy);

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { ApiError, type Client, userNamed, type WriteOptions } from "../client/index.js";
+import { ApiError, type Client, userInfoFor, type WriteOptions } from "../client/index.js";
 import { goJson } from "../apimachinery/gojson.js";
 import type { KubeObject } from "../kinds/object.js";
-import type { Audience } from "../server/audit/index.js";
+import type { AuditBroadcaster } from "../server/audit/index.js";
 import { StorageError } from "../storage/index.js";
-import { type ClientScope, type ClientCall, type CallRunner, type Wrapper, wrappedClient } from "./wrappedclient.js";
+import { type ClientScope, type ClientCall, type CallRunner, type ClientInterceptor, interceptClient } from "./wrappedclient.js";
 
 type Annotate = NonNullable<WriteOptions["annotate"]>;
 
@@ -12,16 +12,16 @@ type Annotate = NonNullable<WriteOptions["annotate"]>;
  * A client in this process whose requests appear in the audit log, so that a user who looks for what changed an object also finds the controllers. Watches are
  * left out: informers in this process send no requests. The events have no sourceIPs.
  */
-export const auditedClient = (inner: Client, audience: Audience, user: string, agent: string): Client => wrappedClient(inner, telling(audience), user, agent);
+export const auditedClient = (inner: Client, audience: AuditBroadcaster, user: string, agent: string): Client => interceptClient(inner, createAuditInterceptor(audience), user, agent);
 
-function telling(audience: Audience): Wrapper {
-  const told = async <R>(
+function createAuditInterceptor(audience: AuditBroadcaster): ClientInterceptor {
+  const audited = async <R>(
     { ref, user, agent }: ClientScope,
     { verb, namespace, name = "", subresource = "", body }: ClientCall,
     run: CallRunner<R>,
   ): Promise<R> => {
     const { group, version, resource } = ref;
-    const identity = userNamed(user);
+    const identity = userInfoFor(user);
     const parts = [
       group ? `apis/${group}` : "api",
       version,
@@ -56,14 +56,14 @@ function telling(audience: Audience): Wrapper {
     get isIdle() {
       return audience.isEmpty;
     },
-    async around(asker, call, run) {
-      if (!call.written) return told(asker, call, run);
+    async intercept(scope, call, run) {
+      if (!call.written) return audited(scope, call, run);
       const notes: Parameters<Annotate>[] = [];
       const done = run({ annotate: (...note) => notes.push(note) });
       await done.catch(() => {});
       const body = call.written();
       if (body === undefined) return done;
-      return told(asker, { ...call, body }, ({ annotate } = {}) => {
+      return audited(scope, { ...call, body }, ({ annotate } = {}) => {
         for (const note of notes) annotate?.(...note);
         return done;
       });

@@ -1,9 +1,9 @@
-import { type ControlPlane, startComponents, startNames } from "./controlplane.js";
+import { type ControlPlane, startComponents, startClusterDns } from "./controlplane.js";
 import { isSkipping } from "./skipping/clock.js";
 import { startSkipping } from "./skipping/index.js";
 import type { ShutdownStack } from "./undo.js";
 
-interface BeginOptions {
+interface StartComponentsOptions {
   /** Called before each step. */
   readonly progress?: (step: string) => void;
   /** Starts the controllers and the kubelets in its own way. */
@@ -11,7 +11,7 @@ interface BeginOptions {
 }
 
 /** Starts the controllers and the kubelets, then DNS at this port (0: any free port). */
-export async function begin(plane: ControlPlane, dnsPort: number | false, undo: ShutdownStack, options: BeginOptions = {}): Promise<void> {
+export async function startComponentsAndDns(plane: ControlPlane, dnsPort: number | false, shutdown: ShutdownStack, options: StartComponentsOptions = {}): Promise<void> {
   const { progress = () => {}, start = startComponents } = options;
   const { common, clock, store, context, onMoved } = plane;
   if (isSkipping(clock)) {
@@ -22,12 +22,12 @@ export async function begin(plane: ControlPlane, dnsPort: number | false, undo: 
       keep: onMoved,
       onError: (error) => common.log.error({ error: String(error) }, "where the clock stands was not written down"),
     });
-    undo.add(() => skipping.stop());
+    shutdown.add(() => skipping.stop());
   }
   if (common.runs("external-addresses")) progress("Starting the controllers and the kubelets");
-  undo.add(() => plane.acting?.unwind());
+  shutdown.add(() => plane.componentShutdown?.unwind());
   start(plane);
   if (dnsPort === false) return;
   progress("Starting DNS");
-  await startNames(plane, dnsPort, undo);
+  await startClusterDns(plane, dnsPort, shutdown);
 }

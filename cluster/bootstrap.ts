@@ -5,21 +5,21 @@ import type { KubeObject } from "../kinds/object.js";
 import { SYSTEM_PRIORITY_CLASSES } from "../kinds/scheduling/priorityclass/index.js";
 import { defaultNodes, type NodePool, poolNodes } from "../kubelet/index.js";
 import { serviceAddress } from "../server/pipeline/resources/serviceips.js";
-import { publishAuthorities } from "./clientca.js";
-import { METRICS } from "./metrics.js";
+import { publishClientCas } from "./clientca.js";
+import { METRICS_SERVER_OBJECTS } from "./metrics.js";
 
 const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 const ref = (group: string, resource: string) => ({ group, version: "v1", resource });
 
 /** What a new cluster contains. */
-interface Bootstrap {
+interface BootstrapOptions {
   readonly environment: Environment;
   /** How many equal nodes there are, or the pools that they form. */
   readonly nodes: number | readonly NodePool[];
   /** Whether the cluster has metrics about the resources that pods use. */
   readonly metrics: boolean;
   /** Whether imported files replace this node, class or driver. */
-  readonly instead?: (kind: string, name: string) => boolean;
+  readonly isOverridden?: (kind: string, name: string) => boolean;
   /** The port of the API server, for the endpoints of default/kubernetes. */
   readonly apiPort: number;
   /** The network for the addresses of Services; default/kubernetes has the first address. */
@@ -40,7 +40,7 @@ interface Bootstrap {
  * Makes the objects that kube-apiserver makes itself (namespaces, the kubernetes Service and its endpoints). In a new cluster it also makes those that come
  * with the environment: classes, CSI drivers, snapshot kinds, nodes, the kube-dns Service and its configuration. Existing objects stay as they are.
  */
-export async function bootstrap(client: Client, options: Bootstrap): Promise<void> {
+export async function bootstrap(client: Client, options: BootstrapOptions): Promise<void> {
   const ensure = async (group: string, resource: string, namespace: string, object: KubeObject): Promise<void> => {
     const resources = client.resource(ref(group, resource));
     // a create would be refused because the existing Service holds the address, before its name is checked
@@ -52,7 +52,7 @@ export async function bootstrap(client: Client, options: Bootstrap): Promise<voi
     }
   };
   const ships = <T extends { readonly metadata: { readonly name?: string } }>(kind: string, objects: readonly T[]): readonly T[] =>
-    objects.filter(({ metadata }) => !options.instead?.(kind, metadata.name ?? ""));
+    objects.filter(({ metadata }) => !options.isOverridden?.(kind, metadata.name ?? ""));
   // made before the namespace default, which marks the end of a first start: after an interruption, the next start is a first start again
   const shipped = options.first
     ? [
@@ -61,7 +61,7 @@ export async function bootstrap(client: Client, options: Bootstrap): Promise<voi
         ...ships("CustomResourceDefinition", snapshotDefinitionsFor(options.environment)).map((d) =>
           ensure("apiextensions.k8s.io", "customresourcedefinitions", "", d),
         ),
-        ...ships("Node", nodesFor(options)).map((n) => ensure("", "nodes", "", n)),
+        ...ships("Node", initialNodes(options)).map((n) => ensure("", "nodes", "", n)),
       ]
     : [];
   // made before the first Service, which takes its address from it
@@ -72,26 +72,26 @@ export async function bootstrap(client: Client, options: Bootstrap): Promise<voi
     await Promise.all([
       ensure("", "services", "kube-system", dnsService(options.clusterIPs)),
       ensure("", "configmaps", "kube-system", dnsConfig(options.corefile)),
-      ...(options.metrics ? METRICS.map(({ group, resource, object }) => ensure(group, resource, "", object)) : []),
+      ...(options.metrics ? METRICS_SERVER_OBJECTS.map(({ group, resource, object }) => ensure(group, resource, "", object)) : []),
     ]);
   }
   await Promise.all(SYSTEM_NAMESPACES.map(namespace));
   await Promise.all([
     ensure("", "services", "default", kubernetesService(options)),
-    apiEndpoints(client, options),
-    publishAuthorities(client, options.clientCa, options.ownCa, options.now),
+    reconcileApiEndpoints(client, options),
+    publishClientCas(client, options.clientCa, options.ownCa, options.now),
     ...SYSTEM_PRIORITY_CLASSES.map(({ name, ...content }) => ensure("scheduling.k8s.io", "priorityclasses", "", { metadata: { name }, ...content })),
   ]);
 }
 
-const nodesFor = ({ nodes, clusterIPs }: Bootstrap) => (typeof nodes === "object" ? poolNodes(nodes, clusterIPs) : defaultNodes(nodes, clusterIPs));
+const initialNodes = ({ nodes, clusterIPs }: BootstrapOptions) => (typeof nodes === "object" ? poolNodes(nodes, clusterIPs) : defaultNodes(nodes, clusterIPs));
 
 /** The address of the host as the simulated nodes see it: endpoints may not have loopback addresses. */
 export const API_ADDRESS = "172.18.0.1";
 const LABELS = { component: "apiserver", provider: "kubernetes" };
 
 /** Source: pkg/controlplane/controller/kubernetesservice. */
-const kubernetesService = ({ apiPort, clusterIPs }: Bootstrap): KubeObject => ({
+const kubernetesService = ({ apiPort, clusterIPs }: BootstrapOptions): KubeObject => ({
   metadata: { name: "kubernetes", namespace: "default", labels: LABELS },
   spec: {
     type: "ClusterIP",
@@ -132,7 +132,7 @@ const dnsConfig = (corefile: string): KubeObject => ({
 });
 
 /** Makes the endpoints of the API server, or updates them when its port has changed. Source: pkg/controlplane/reconcilers. */
-export async function apiEndpoints(client: Client, { apiPort }: Pick<Bootstrap, "apiPort">): Promise<void> {
+export async function reconcileApiEndpoints(client: Client, { apiPort }: Pick<BootstrapOptions, "apiPort">): Promise<void> {
   const put = async (group: string, resource: string, object: KubeObject): Promise<void> => {
     const resources = client.resource(ref(group, resource));
     try {

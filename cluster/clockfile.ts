@@ -1,6 +1,6 @@
 import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
-import { writeWhole } from "./files.js";
+import { writeFileAtomic } from "./files.js";
 
 /** Keeps the time of a clock that was moved by hand, so that the cluster's time does not go back after a restart. */
 export interface ClockFile {
@@ -32,6 +32,6 @@ export function clockFile(folder: string): ClockFile {
       const now = await read();
       return now === undefined ? undefined : now - (await stat(file)).mtimeMs;
     },
-    write: (now) => writeWhole(file, `${new Date(now).toISOString()}\n`),
+    write: (now) => writeFileAtomic(file, `${new Date(now).toISOString()}\n`),
   };
 }

@@ -1,34 +1,34 @@
-import { type Client, detachable, type Informers } from "../client/index.js";
+import { type Client, bindClient, type Informers } from "../client/index.js";
 import type { Clock } from "../controllers/runtime/types.js";
 import type { PodsMode } from "../dns/plugins/kubernetes/answer.js";
-import { type App, appOf } from "./calls/app.js";
-import { type Calls, callsOf } from "./calls/index.js";
-import type { ClusterIdentity } from "./common.js";
+import { type App, createRequestHandler } from "./calls/app.js";
+import { type ClusterMethods, createClusterMethods } from "./calls/index.js";
+import type { SharedClusterConfig } from "./common.js";
 import type { ControlPlane } from "./controlplane.js";
 import type { AddFault } from "./faults.js";
-import { forkOf } from "./fork/index.js";
-import { type Snapshot, snapshotOf } from "./fork/snapshot.js";
+import { forkCluster } from "./fork/index.js";
+import { type Snapshot, snapshotCluster } from "./fork/snapshot.js";
 import { restore } from "./snapshots/restore.js";
 import type { EtcdPort } from "./etcd/port.js";
 import type { IngressPorts } from "./ingress/index.js";
-import { type Connection, fileOf, kubeconfigText, offerFile, type Placed, userKubeconfig } from "./kubeconfig/index.js";
+import { type AdminConnection, kubeconfigFileGetter, renderKubeconfig, lazyKubeconfigFile, type ContextChange, renderUserKubeconfig } from "./kubeconfig/index.js";
 import { urlHost } from "./names.js";
-import type { Requests } from "./recorded.js";
-import { checkNone } from "./rules.js";
+import type { RecordedRequests } from "./recorded.js";
+import { assertNoOptions } from "./rules.js";
 import { trackCalls } from "./skipping/heard.js";
 import type { ManualTime } from "./time.js";
-import { checkedUser, type Credential, type UserOptions } from "./users.js";
+import { validateUserOptions, type UserCredential, type UserOptions } from "./users.js";
 import type { Why } from "./why.js";
 
 /** A user's certificate and key in PEM, and a kubeconfig with them. */
-export interface User extends Credential {
+export interface User extends UserCredential {
   readonly kubeconfig: string;
   /** The path of a file with the user's kubeconfig. */
   readonly kubeconfigFile: string;
 }
 
 /** A running cluster. */
-export interface Cluster extends Calls {
+export interface Cluster extends ClusterMethods {
   /** `https://127.0.0.1:PORT` */
   readonly url: string;
   readonly port: number;
@@ -58,7 +58,7 @@ export interface Cluster extends Calls {
    */
   readonly kubeconfigFile: string;
   /** The context of this cluster in the file of the option `kubeconfig`, and the context that was current there before. */
-  readonly context: Placed | undefined;
+  readonly context: ContextChange | undefined;
   readonly volumesDir: string;
   readonly client: Client;
   readonly informers: Informers;
@@ -75,7 +75,7 @@ export interface Cluster extends Calls {
   /** Makes requests of clients fail, wait or return old state, until the fault ends: `fault({ verb: "update", resource: "pods", error: 409, times: 3 })`. */
   readonly fault: AddFault;
   /** The requests of clients so far: `requests({ verb: "patch", resource: "pods" })`. Those of the cluster's own controllers are left out. */
-  readonly requests: Requests;
+  readonly requests: RecordedRequests;
   /** Resolves when no controller has queued or running work. Future timers do not count. */
   settle(): Promise<void>;
   /**
@@ -101,41 +101,41 @@ export interface Cluster extends Calls {
   readonly app: App;
 }
 
-export function userOf(credential: Credential, kubeconfig: string): User {
-  const file = offerFile(kubeconfig);
+export function createUserHandle(credential: UserCredential, kubeconfig: string): User {
+  const getKubeconfigFile = lazyKubeconfigFile(kubeconfig);
   return {
     ...credential,
     kubeconfig,
     get kubeconfigFile() {
-      return file();
+      return getKubeconfigFile();
     },
   };
 }
 
 /** The address and the credentials for clients of a cluster. */
-export const connectionOf = ({ host, credentials }: ClusterIdentity, port: number): Connection => ({
+export const adminConnection = ({ host, credentials }: SharedClusterConfig, port: number): AdminConnection => ({
   server: `https://${urlHost(host)}:${port}`,
   ca: credentials.certificates.ca.cert,
   token: credentials.token,
 });
 
-interface ClusterStart extends Pick<Cluster, "port" | "made" | "context" | "stop"> {
+interface ClusterHandleOptions extends Pick<Cluster, "port" | "made" | "context" | "stop"> {
   /** The file of the option `kubeconfig`. */
-  readonly asked?: string;
+  readonly kubeconfigPath?: string;
   /** The DNS port of a fork, which is open before its DNS starts. */
   readonly dnsPort?: number | undefined;
 }
 
 /** The object that callers get for a control plane whose API server listens at `port`. */
-export function clusterOf(plane: ControlPlane, { port, dnsPort, asked, ...rest }: ClusterStart): Cluster {
+export function createClusterHandle(plane: ControlPlane, { port, dnsPort, kubeconfigPath, ...rest }: ClusterHandleOptions): Cluster {
   const { common, volumesDir, client, informers, clock, time, why, context } = plane;
-  const connection = connectionOf(common, port);
-  const kubeconfig = kubeconfigText(connection);
-  const file = fileOf({ server: connection.server, kubeconfig }, asked, rest.context);
+  const connection = adminConnection(common, port);
+  const kubeconfig = renderKubeconfig(connection);
+  const getKubeconfigFile = kubeconfigFileGetter({ server: connection.server, kubeconfig }, kubeconfigPath, rest.context);
   return {
     ...rest,
     [Symbol.asyncDispose]: () => rest.stop(),
-    app: appOf(connection),
+    app: createRequestHandler(connection),
     url: connection.server,
     port,
     get dnsPort() {
@@ -154,27 +154,27 @@ export function clusterOf(plane: ControlPlane, { port, dnsPort, asked, ...rest }
     ca: connection.ca,
     kubeconfig,
     get kubeconfigFile() {
-      return file();
+      return getKubeconfigFile();
     },
     volumesDir,
-    client: trackCalls(clock, detachable(client)),
+    client: trackCalls(clock, bindClient(client)),
     informers,
     clock,
     time: time as ManualTime,
-    user(wanted) {
-      const credential = plane.user(checkedUser(wanted));
-      return userOf(credential, userKubeconfig(connection, credential));
+    user(userOptions) {
+      const credential = plane.user(validateUserOptions(userOptions));
+      return createUserHandle(credential, renderUserKubeconfig(connection, credential));
     },
     why,
-    ...trackCalls(clock, callsOf(plane)),
+    ...trackCalls(clock, createClusterMethods(plane)),
     fault: plane.faults.add,
     requests: plane.requests,
     settle: () => context.activity.idle(),
-    fork(...given: unknown[]) {
-      checkNone("fork", given);
-      return forkOf(plane);
+    fork(...args: unknown[]) {
+      assertNoOptions("fork", args);
+      return forkCluster(plane);
     },
-    snapshot: () => snapshotOf(plane),
+    snapshot: () => snapshotCluster(plane),
     restore: (snapshot) => restore(plane, snapshot),
   };
 }

@@ -1,30 +1,30 @@
 /** What is decided once at the start of a cluster. It never changes, and the cluster shares it with its forks. */
 import { silentLog } from "../controllers/runtime/context.js";
-import type { Log } from "../controllers/runtime/types.js";
+import type { Logger } from "../controllers/runtime/types.js";
 import type { Environment } from "../controllers/volume/index.js";
 import { type Release, releaseOf } from "../kinds/releases/index.js";
 import type { Certificates, KeyAndCert } from "../server/auth/ca.js";
-import type { Authorities } from "../server/auth/clientcertificates.js";
-import { createEntrance, type TlsEntrance } from "../server/http/entrance.js";
+import type { ClientCaBundle } from "../server/auth/clientcertificates.js";
+import { createTlsTerminator, type TlsTerminator } from "../server/http/entrance.js";
 import type { TlsOptions } from "../server/http/tls.js";
 import { serviceAddress } from "../server/pipeline/resources/serviceips.js";
 import { DEFAULT_RANGES, type ServiceRanges } from "../server/pipeline/resources/services.js";
 import type { ProgramAddress } from "../server/webhooks/programs.js";
 import { API_ADDRESS } from "./bootstrap.js";
-import { clientAuthorities, FRONT_PROXY } from "./clientca.js";
-import { type ControllerFilter, chosenControllers } from "./controllernames.js";
-import { type Credentials, givenCredentials, loadCredentials } from "./credentials.js";
+import { createClientCaProvider, FRONT_PROXY_USER } from "./clientca.js";
+import { type ControllerFilter, createControllerFilter } from "./controllernames.js";
+import { type Credentials, credentialsFromCertificate, loadCredentials } from "./credentials.js";
 import { PortHistory } from "./fork/ports.js";
-import { hostOf, type ServerNames, serverNames } from "./names.js";
+import { normalizeHost, type ServerNames, serverNames } from "./names.js";
 import type { ClusterOptions } from "./options.js";
-import { createCredential } from "./users.js";
+import { issueClientCertificate } from "./users.js";
 import { tokenSettings } from "./serviceaccounts.js";
-import { programsOf } from "./services.js";
+import { parseServiceOverrides } from "./services.js";
 
 /** The settings that follow from the options. */
 interface ClusterSettings {
   readonly options: ClusterOptions;
-  readonly log: Log;
+  readonly log: Logger;
   readonly release: Release;
   readonly environment: Environment;
   /** The address at which the API server listens. */
@@ -38,28 +38,28 @@ interface ClusterSettings {
 }
 
 /** The settings, and the credentials by which clients know the cluster. */
-export interface ClusterIdentity extends ClusterSettings {
+export interface SharedClusterConfig extends ClusterSettings {
   readonly credentials: Credentials;
   /** Whether the cluster has its own certificate authority, and can make certificates for users. */
   readonly signs: boolean;
   /** The certificate authorities for client certificates. */
-  readonly clients: () => Authorities;
+  readonly clients: () => ClientCaBundle;
   readonly tokens: Awaited<ReturnType<typeof tokenSettings>>;
   readonly tls: TlsOptions;
   /** The certificate that the API server shows to the servers of aggregated APIs; undefined without its own certificate authority. */
   frontProxy(): KeyAndCert | undefined;
   /** The TLS entrance of all forks, which show the same certificate. */
-  readonly entrance: () => TlsEntrance;
+  readonly entrance: () => TlsTerminator;
   /** The ports that forks have had. */
   readonly ports: PortHistory;
 }
 
 /** The chain includes the certificate authority, because otherwise OpenSSL searches for it in each handshake. */
-const withAuthority = ({ ca, server }: Certificates): KeyAndCert => ({ key: server.key, cert: `${server.cert}\n${ca.cert}` });
+const withCaChain = ({ ca, server }: Certificates): KeyAndCert => ({ key: server.key, cert: `${server.cert}\n${ca.cert}` });
 
 /** Throws an error with one sentence about an invalid option. */
-export function settingsOf(options: ClusterOptions): ClusterSettings {
-  const host = hostOf(options.host ?? "127.0.0.1");
+export function resolveSettings(options: ClusterOptions): ClusterSettings {
+  const host = normalizeHost(options.host ?? "127.0.0.1");
   const ranges = { ...DEFAULT_RANGES, clusterIPs: options.serviceClusterIPRange ?? DEFAULT_RANGES.clusterIPs };
   return {
     options,
@@ -69,8 +69,8 @@ export function settingsOf(options: ClusterOptions): ClusterSettings {
     host,
     names: serverNames(host, [...(options.san ?? []), serviceAddress(ranges.clusterIPs, 1), API_ADDRESS]),
     ranges,
-    programs: programsOf(options.services),
-    runs: chosenControllers(options.controllers ?? true),
+    programs: parseServiceOverrides(options.services),
+    runs: createControllerFilter(options.controllers ?? true),
   };
 }
 
@@ -78,27 +78,27 @@ export function settingsOf(options: ClusterOptions): ClusterSettings {
 export async function withCredentials(
   settings: ClusterSettings,
   folder: string | undefined,
-): Promise<{ readonly common: ClusterIdentity; readonly saved: Promise<void> }> {
+): Promise<{ readonly common: SharedClusterConfig; readonly saved: Promise<void> }> {
   const { options, log, names, runs } = settings;
-  const given = signsNothing(options, runs) ? givenCredentials(options.certificate) : undefined;
+  const given = canRunWithoutCa(options, runs) ? credentialsFromCertificate(options.certificate) : undefined;
   const { credentials, saved } = given ?? (await loadCredentials(folder, names, Date.now()));
-  const clients = clientAuthorities(given ? "" : credentials.certificates.ca.cert, options.clientCaFile, ({ message }) =>
+  const clients = createClientCaProvider(given ? "" : credentials.certificates.ca.cert, options.clientCaFile, ({ message }) =>
     log.error({ error: message }, "the authorities of client certificates stay as they were"),
   );
   const tokens = await tokenSettings(options, credentials.serviceAccountKey);
-  const tls = { ...(options.certificate ?? withAuthority(credentials.certificates)), clients };
-  let entrance: TlsEntrance | undefined;
+  const tls = { ...(options.certificate ?? withCaChain(credentials.certificates)), clients };
+  let entrance: TlsTerminator | undefined;
   let shown: KeyAndCert | undefined;
   const frontProxy = (): KeyAndCert | undefined => {
-    if (!given) shown ??= createCredential(credentials.certificates.ca, { name: FRONT_PROXY }, Date.now());
+    if (!given) shown ??= issueClientCertificate(credentials.certificates.ca, { name: FRONT_PROXY_USER }, Date.now());
     return shown;
   };
-  const own = { credentials, signs: !given, clients, tokens, tls, frontProxy, entrance: () => (entrance ??= createEntrance(tls)), ports: new PortHistory() };
+  const own = { credentials, signs: !given, clients, tokens, tls, frontProxy, entrance: () => (entrance ??= createTlsTerminator(tls)), ports: new PortHistory() };
   return { common: { ...settings, ...own }, saved };
 }
 
 /** Whether a cluster works without its own certificate authority, like kube-apiserver. Making one takes half of the start. */
-const signsNothing = (options: ClusterOptions, runs: ControllerFilter): options is ClusterOptions & { readonly certificate: KeyAndCert } =>
+const canRunWithoutCa = (options: ClusterOptions, runs: ControllerFilter): options is ClusterOptions & { readonly certificate: KeyAndCert } =>
   options.certificate !== undefined &&
   options.clientCaFile !== undefined &&
   options.serviceAccountSigningKeyFile !== undefined &&

@@ -42,7 +42,7 @@ import { ALL_VERBS, type Kind } from "../kinds/kind.js";
 import type { ServiceRanges } from "../server/pipeline/resources/services.js";
 
 /** What the components need from the cluster. */
-export interface Components {
+export interface ControllerDeps {
   readonly kinds: KindCatalogue;
   readonly caCert: string;
   /** Signs with the key of that certificate authority. */
@@ -105,7 +105,7 @@ export function servedResources(kinds: KindCatalogue): ServedResources {
 }
 
 /** The kubelets, and what they report of CSI drivers. */
-const withDrivers = (kubelet: Controller, environment: Environment): Controller => ({
+const withCsiNodes = (kubelet: Controller, environment: Environment): Controller => ({
   name: kubelet.name,
   start(ctx) {
     const running = [kubelet.start(ctx), startCSINodes(ctx, environment)];
@@ -114,7 +114,7 @@ const withDrivers = (kubelet: Controller, environment: Environment): Controller 
 });
 
 /** All components that act on objects, in the order in which they start: those that others need come first. */
-export function controllersOf({
+export function createControllers({
   kinds,
   caCert,
   sign,
@@ -126,7 +126,7 @@ export function controllersOf({
   askServer,
   shortestStayMs,
   faulty = (drivers) => drivers,
-}: Components): Controller[] {
+}: ControllerDeps): Controller[] {
   const served = servedResources(kinds);
   const drivers = faulty(driversOf({ volumesDir, environment }));
   return [
@@ -134,7 +134,7 @@ export function controllersOf({
     clusterRoleAggregationController,
     createRootCAPublisher({ caCert }),
     createTokenController({ caCert, token }),
-    ...(kubelet ? [withDrivers(kubelet, environment)] : []),
+    ...(kubelet ? [withCsiNodes(kubelet, environment)] : []),
     nodeLifecycleController,
     taintEvictionController,
     deviceTaintEvictionController,

@@ -1,9 +1,9 @@
 import { randomBytes, X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { type Certificates, type KeyAndCert, makeCertificates, renewAuthority, signServer } from "../server/auth/ca.js";
-import { makeSigningKey } from "../server/auth/serviceaccounts/keys.js";
-import { writeWhole } from "./files.js";
+import { type Certificates, type KeyAndCert, generateCertificates, renewAuthority, issueServerCertificate } from "../server/auth/ca.js";
+import { generateSigningKey } from "../server/auth/serviceaccounts/keys.js";
+import { writeFileAtomic } from "./files.js";
 import type { ServerNames } from "./names.js";
 
 /** The credentials by which clients know a cluster. They are kept in the state folder, so that a kubeconfig stays valid after a restart. */
@@ -17,7 +17,7 @@ export interface Credentials {
 
 const FILE = "credentials.json";
 /** A certificate that expires sooner than this is renewed. */
-const SOON_MS = 60 * 24 * 3600_000;
+const RENEW_BEFORE_MS = 60 * 24 * 3600_000;
 
 interface LoadedCredentials {
   readonly credentials: Credentials;
@@ -31,25 +31,25 @@ interface LoadedCredentials {
  */
 export async function loadCredentials(folder: string | undefined, server: ServerNames, now: number): Promise<LoadedCredentials> {
   const file = folder === undefined ? undefined : path.join(folder, FILE);
-  const kept = file === undefined ? undefined : await read(file);
-  const credentials = kept ? refreshed(kept, server, now) : make(server, now);
+  const kept = file === undefined ? undefined : await readCredentialsFile(file);
+  const credentials = kept ? renewCertificates(kept, server, now) : generateCredentials(server, now);
   const isSaved = credentials === kept?.credentials && !kept.isOld;
-  const saved = file === undefined || isSaved ? Promise.resolve() : writeWhole(file, JSON.stringify(credentials));
+  const saved = file === undefined || isSaved ? Promise.resolve() : writeFileAtomic(file, JSON.stringify(credentials));
   // the caller of `saved` gets the error; until then it must not end the process as an unhandled rejection
   saved.catch(() => {});
   return { credentials, saved };
 }
 
 /** The credentials of a server that got its certificate as an option and signs nothing. They are not saved. */
-export const givenCredentials = (certificate: KeyAndCert): LoadedCredentials => ({
+export const credentialsFromCertificate = (certificate: KeyAndCert): LoadedCredentials => ({
   credentials: { certificates: { ca: certificate, server: certificate }, token: newToken(), serviceAccountKey: "" },
   saved: Promise.resolve(),
 });
 
 const newToken = (): string => randomBytes(24).toString("base64url");
 
-function make({ names, addresses }: ServerNames, now: number): Credentials {
-  return { certificates: makeCertificates(names, addresses, now), token: newToken(), serviceAccountKey: makeSigningKey() };
+function generateCredentials({ names, addresses }: ServerNames, now: number): Credentials {
+  return { certificates: generateCertificates(names, addresses, now), token: newToken(), serviceAccountKey: generateSigningKey() };
 }
 
 /** The content of the file. */
@@ -61,7 +61,7 @@ interface CredentialsFile {
   readonly server: X509Certificate;
 }
 
-async function read(file: string): Promise<CredentialsFile | undefined> {
+async function readCredentialsFile(file: string): Promise<CredentialsFile | undefined> {
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return "";
     throw error;
@@ -70,7 +70,7 @@ async function read(file: string): Promise<CredentialsFile | undefined> {
   if (/^[\s\0]*$/.test(text)) return undefined;
   try {
     const kept = JSON.parse(text) as Partial<Credentials> & Omit<Credentials, "serviceAccountKey">;
-    const { certificates, token, serviceAccountKey = makeSigningKey() } = kept;
+    const { certificates, token, serviceAccountKey = generateSigningKey() } = kept;
     const { ca, server } = certificates;
     if ([token, ca.key, server.key, serviceAccountKey].some((field) => typeof field !== "string")) throw new Error("a field is missing");
     const credentials = { certificates, token, serviceAccountKey };
@@ -83,16 +83,16 @@ async function read(file: string): Promise<CredentialsFile | undefined> {
 }
 
 /** The same credentials, with new certificates where the old ones do not fit any more. */
-function refreshed({ credentials, ca, server }: CredentialsFile, wanted: ServerNames, now: number): Credentials {
+function renewCertificates({ credentials, ca, server }: CredentialsFile, wanted: ServerNames, now: number): Credentials {
   const { certificates } = credentials;
   const authority = isValid(ca, now) ? certificates.ca : renewAuthority(certificates.ca, now);
-  if (authority === certificates.ca && isValid(server, now) && holds(server, wanted)) return credentials;
-  return { ...credentials, certificates: { ca: authority, server: signServer(authority, wanted.names, wanted.addresses, now) } };
+  if (authority === certificates.ca && isValid(server, now) && coversNames(server, wanted)) return credentials;
+  return { ...credentials, certificates: { ca: authority, server: issueServerCertificate(authority, wanted.names, wanted.addresses, now) } };
 }
 
-const isValid = ({ validFrom, validTo }: X509Certificate, now: number): boolean => Date.parse(validFrom) <= now && Date.parse(validTo) > now + SOON_MS;
+const isValid = ({ validFrom, validTo }: X509Certificate, now: number): boolean => Date.parse(validFrom) <= now && Date.parse(validTo) > now + RENEW_BEFORE_MS;
 
-function holds(certificate: X509Certificate, { names, addresses }: ServerNames): boolean {
+function coversNames(certificate: X509Certificate, { names, addresses }: ServerNames): boolean {
   const there = new Set(certificate.subjectAltName?.split(", "));
   return names.every((name) => there.has(`DNS:${name}`)) && addresses.every((address) => certificate.checkIP(address) !== undefined);
 }

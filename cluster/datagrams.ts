@@ -5,7 +5,7 @@ import type { ListeningPort } from "./sockets.js";
 /** How long after the last datagram answers still find their client. Source: nf_conntrack_udp_timeout_stream, which kube-proxy does not change. */
 const IDLE_MS = 120_000;
 /** The most clients at one port. Beyond that, the client that was silent for longest is forgotten. */
-const MOST = 1000;
+const MAX_FLOWS = 1000;
 
 /** The path of one client's datagrams to one endpoint. */
 export interface DatagramFlow {
@@ -18,7 +18,7 @@ interface ClientFlow extends DatagramFlow {
 }
 
 /** Opens a port. `begin` makes the flow of a new client; `answer` sends datagrams back to it. Error: the operating system's. */
-export function listenForDatagrams(host: string, port: number, begin: (answer: (message: Uint8Array) => void) => DatagramFlow): Promise<ListeningPort> {
+export function listenUdp(host: string, port: number, begin: (answer: (message: Uint8Array) => void) => DatagramFlow): Promise<ListeningPort> {
   const flows = new Map<string, ClientFlow>();
   const socket = createSocket("udp4");
   const forget = (client: string): void => {
@@ -28,8 +28,8 @@ export function listenForDatagrams(host: string, port: number, begin: (answer: (
     clearTimeout(known.timer);
     known.close();
   };
-  const meet = (client: string, address: string, from: number): ClientFlow => {
-    if (flows.size === MOST) forget(flows.keys().next().value as string);
+  const openFlow = (client: string, address: string, from: number): ClientFlow => {
+    if (flows.size === MAX_FLOWS) forget(flows.keys().next().value as string);
     const timer = setTimeout(() => forget(client), IDLE_MS).unref();
     const flow = begin((message) => {
       // the client may have been forgotten meanwhile
@@ -41,7 +41,7 @@ export function listenForDatagrams(host: string, port: number, begin: (answer: (
   };
   socket.on("message", (message, { address, port: from }) => {
     const client = `${address} ${from}`;
-    const known = flows.get(client) ?? meet(client, address, from);
+    const known = flows.get(client) ?? openFlow(client, address, from);
     // moved to the end, so that the most recent clients are last
     flows.delete(client);
     flows.set(client, known);

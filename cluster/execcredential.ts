@@ -3,12 +3,12 @@ import { spawn } from "node:child_process";
 import { isatty } from "node:tty";
 import { LinesError } from "../kinds/text.js";
 import { yamlToJson } from "../server/codec/yaml.js";
-import { interactiveModeOf } from "./kubeconfig/choose.js";
+import { effectiveInteractiveMode } from "./kubeconfig/choose.js";
 import { KubeconfigError } from "./kubeconfig/error.js";
 import type { KubeconfigCluster, ExecConfig } from "./kubeconfig/fields.js";
 
 /** The credentials that a command printed. */
-export interface Issued {
+export interface ExecCredential {
   readonly token?: string;
   /** The certificate and its key, in PEM. */
   readonly cert?: string;
@@ -17,9 +17,9 @@ export interface Issued {
 
 export interface ExecPlugin {
   /** The current credentials. The command runs at the first call, and again when its credentials have expired. Rejects with a CredentialError. */
-  issued(): Promise<Issued>;
+  issued(): Promise<ExecCredential>;
   /** To be called when the server has refused these credentials. */
-  refused(old: Issued): Promise<void>;
+  refused(old: ExecCredential): Promise<void>;
 }
 
 /** The command returned no credentials, so no request was sent. */
@@ -41,12 +41,12 @@ To learn more about this feature, consult the documentation available at:
 /** Prepares the command, which first runs when `issued` is called. Throws KubeconfigError. */
 export function execPlugin(config: ExecConfig, cluster: KubeconfigCluster, ca: Buffer | undefined, now: () => number = Date.now): ExecPlugin {
   if (!VERSIONS.includes(config.apiVersion)) throw new KubeconfigError(`exec plugin: invalid apiVersion "${config.apiVersion}"`);
-  let last: Promise<Issued & { readonly expires: number }> | undefined;
+  let last: Promise<ExecCredential & { readonly expires: number }> | undefined;
   const ask = async () => {
-    const interactive = isInteractive(interactiveModeOf(config));
-    const spec = { ...(config.provideClusterInfo && { cluster: describe(cluster, ca) }), interactive };
+    const interactive = isInteractive(effectiveInteractiveMode(config));
+    const spec = { ...(config.provideClusterInfo && { cluster: toExecCluster(cluster, ca) }), interactive };
     const info = JSON.stringify({ kind: "ExecCredential", apiVersion: config.apiVersion, spec });
-    return issuedIn(await outputOf(config, info, interactive), config.apiVersion);
+    return parseExecCredential(await runPlugin(config, info, interactive), config.apiVersion);
   };
   const renew = (): NonNullable<typeof last> => {
     const asked = ask();
@@ -57,7 +57,7 @@ export function execPlugin(config: ExecConfig, cluster: KubeconfigCluster, ca: B
     });
     return asked;
   };
-  const issued = async (): Promise<Issued> => {
+  const issued = async (): Promise<ExecCredential> => {
     const asked = last;
     const known = await asked;
     if (known && known.expires >= now()) return known;
@@ -79,7 +79,7 @@ function isInteractive(mode: string): boolean {
 }
 
 /** Source: client-go rest/exec.go ConfigToExecCluster. */
-const describe = (cluster: KubeconfigCluster, ca: Buffer | undefined) => ({
+const toExecCluster = (cluster: KubeconfigCluster, ca: Buffer | undefined) => ({
   server: cluster.server,
   ...(cluster["tls-server-name"] && { "tls-server-name": cluster["tls-server-name"] }),
   ...(cluster["insecure-skip-tls-verify"] && { "insecure-skip-tls-verify": true }),
@@ -89,7 +89,7 @@ const describe = (cluster: KubeconfigCluster, ca: Buffer | undefined) => ({
   config: cluster.extensions.find(({ name }) => name === EXTENSION)?.extension ?? null,
 });
 
-function outputOf({ command, args, env, installHint }: ExecConfig, info: string, interactive: boolean): Promise<string> {
+function runPlugin({ command, args, env, installHint }: ExecConfig, info: string, interactive: boolean): Promise<string> {
   const more = Object.fromEntries(env.map(({ name, value }) => [name, value]));
   return new Promise((resolve, reject) => {
     const fail = (why: string, hint?: string): void => reject(new CredentialError(`exec: ${why}`, hint));
@@ -108,7 +108,7 @@ function outputOf({ command, args, env, installHint }: ExecConfig, info: string,
   });
 }
 
-async function issuedIn(output: string, wanted: string): Promise<Issued & { readonly expires: number }> {
+async function parseExecCredential(output: string, wanted: string): Promise<ExecCredential & { readonly expires: number }> {
   const { value } = await yamlToJson(output).catch((error: Error) => {
     throw new CredentialError(`decoding stdout: ${error.message}`);
   });

@@ -5,7 +5,7 @@ import { DriverError } from "../controllers/volume/driver/errors.js";
 import { NAME_FAULTS, type NameFault, type NameFaults } from "../dns/faulty.js";
 import type { KindCatalogue } from "../kinds/catalogue.js";
 import { STOPPED } from "../kubelet/node/status.js";
-import { checkOptionNames, wrong } from "../server/faults/check.js";
+import { checkOptionNames, invalidFault } from "../server/faults/check.js";
 import { type HitCount, Faults } from "../server/faults/faults.js";
 import { checkFault, type OnlyFault, type RequestFault, withoutUnits } from "../server/faults/options.js";
 import { type ClaimReference, type ClaimFaultOptions, claimRule, type NameFaultOptions, nameRule } from "../server/faults/others.js";
@@ -94,7 +94,7 @@ export function createFaults(kinds: KindCatalogue, random: () => number, revisio
     const id = `fault-${++last}`;
     if (options.node !== undefined) {
       checkOptionNames(options, ["node"]);
-      if (typeof options.node !== "string") throw wrong("node must be the name of a node");
+      if (typeof options.node !== "string") throw invalidFault("node must be the name of a node");
       const { node } = options;
       return setStopped(client(), node, true).then(() => keep(options, id, { hits: 1 }, () => setStopped(client(), node, false)));
     }

@@ -1,33 +1,33 @@
 import { ApiError, type Client } from "../client/index.js";
-import { custom } from "../server/errors.js";
-import { delayOf, type RequestFault } from "../server/faults/options.js";
-import { refusalOf } from "../server/faults/refusal.js";
-import type { Hittable, RequestFaults } from "../server/faults/requests.js";
-import { wrappedClient } from "./wrappedclient.js";
+import { customError } from "../server/errors.js";
+import { parseDelay, type RequestFault } from "../server/faults/options.js";
+import { createFaultError } from "../server/faults/refusal.js";
+import type { FaultTarget, RequestFaults } from "../server/faults/requests.js";
+import { interceptClient } from "./wrappedclient.js";
 
 /** A client in this process that is affected by faults for its user. Faults for all users affect it only if it is not the cluster's `own`. */
-export const faultyClient = (inner: Client, faults: RequestFaults, user: string, agent: string, own = true): Client =>
-  wrappedClient(
+export const faultInjectingClient = (inner: Client, faults: RequestFaults, user: string, agent: string, own = true): Client =>
+  interceptClient(
     inner,
     {
       get isIdle() {
         return faults.isEmpty;
       },
-      around: ({ ref: { group, version, resource }, user }, { verb, namespace, name = "", subresource = "" }, run) =>
-        hit(faults, { verb, group, version, resource, subresource, namespace, name, user, own }, run),
+      intercept: ({ ref: { group, version, resource }, user }, { verb, namespace, name = "", subresource = "" }, run) =>
+        runWithFaults(faults, { verb, group, version, resource, subresource, namespace, name, user, own }, run),
     },
     user,
     agent,
   );
 
-async function hit<R>(faults: RequestFaults, about: Hittable, run: () => Promise<R>): Promise<R> {
+async function runWithFaults<R>(faults: RequestFaults, about: FaultTarget, run: () => Promise<R>): Promise<R> {
   const chosen = faults.choose(about);
   if (!chosen) return run();
   const { fault } = chosen.effect;
   const done = fault.committed ? { answer: await run() } : undefined;
   const { delay } = fault;
-  if (delay !== undefined) await new Promise((resolve) => setTimeout(resolve, delayOf(delay)).unref());
-  const error = errorOf(fault, about);
+  if (delay !== undefined) await new Promise((resolve) => setTimeout(resolve, parseDelay(delay)).unref());
+  const error = injectedError(fault, about);
   if (error) throw error;
   return done ? done.answer : run();
 }
@@ -35,9 +35,9 @@ async function hit<R>(faults: RequestFaults, about: Hittable, run: () => Promise
 /** client-go's message for an error that is not a Status. Source: apimachinery errors.NewGenericServerResponse. */
 const TOO_MANY = "the server has received too many requests and has asked us to try again later";
 
-function errorOf(fault: RequestFault, about: Hittable): Error | undefined {
+function injectedError(fault: RequestFault, about: FaultTarget): Error | undefined {
   if (fault.reset) return new Error("connection reset by peer");
   if (fault.error === undefined) return undefined;
-  const refusal = refusalOf(fault, about);
-  return refusal instanceof ApiError ? refusal : custom(refusal.code, "TooManyRequests", TOO_MANY);
+  const refusal = createFaultError(fault, about);
+  return refusal instanceof ApiError ? refusal : customError(refusal.code, "TooManyRequests", TOO_MANY);
 }

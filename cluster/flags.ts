@@ -1,5 +1,5 @@
 import type { ServiceRanges } from "../server/pipeline/resources/services.js";
-import { FRONT_PROXY } from "./clientca.js";
+import { FRONT_PROXY_USER } from "./clientca.js";
 import type { AuthorizationMode } from "./options.js";
 
 /** The flags of kube-apiserver that correspond to a cluster's options, for /flagz. `address` is `host:port`. */
@@ -27,9 +27,9 @@ export function apiServerFlags(
   };
 }
 
-/** The flags that tell extension API servers how to recognize this server's requests. `publishAuthorities` publishes the same values. */
+/** The flags that tell extension API servers how to recognize this server's requests. `publishClientCas` publishes the same values. */
 export const FRONT_PROXY_FLAGS: Readonly<Record<string, string>> = {
-  "requestheader-allowed-names": `[${FRONT_PROXY}]`,
+  "requestheader-allowed-names": `[${FRONT_PROXY_USER}]`,
   "requestheader-extra-headers-prefix": "[X-Remote-Extra-]",
   "requestheader-group-headers": "[X-Remote-Group]",
   "requestheader-username-headers": "[X-Remote-User]",

@@ -4,32 +4,32 @@ import { systemClock } from "../controllers/runtime/clock.js";
 import type { HttpOptions } from "../server/apiserver.js";
 import type { KeyAndCert } from "../server/auth/ca.js";
 import { PRIVILEGED_GROUP } from "../server/auth/authorizer.js";
-import type { Authorities } from "../server/auth/clientcertificates.js";
-import { isInner } from "../server/http/entrance.js";
+import type { ClientCaBundle } from "../server/auth/clientcertificates.js";
+import { isInProcessSocket } from "../server/http/entrance.js";
 import { API_ADDRESS } from "./bootstrap.js";
-import { leadToForks } from "./control/forkpaths.js";
-import { controlOf } from "./control/index.js";
+import { routeForkRequests } from "./control/forkpaths.js";
+import { getControlRoutes } from "./control/index.js";
 import type { ControlPlane } from "./controlplane.js";
 import { apiServerFlags, FRONT_PROXY_FLAGS } from "./flags.js";
 import { urlHost } from "./names.js";
-import { outerKubelets } from "./kubelets/index.js";
+import { createRemoteKubeletRuntime } from "./kubelets/index.js";
 import { isSkipping } from "./skipping/clock.js";
 import { BACKLOG } from "./sockets.js";
-import { createCredential } from "./users.js";
+import { issueClientCertificate } from "./users.js";
 import type { ShutdownStack } from "./undo.js";
 
 /** The settings of the HTTP server. `port` returns its port, `ready` the state for /readyz. */
-export function frontOf(plane: ControlPlane, port: () => number, ready: () => boolean): HttpOptions {
+export function httpServerOptions(plane: ControlPlane, port: () => number, ready: () => boolean): HttpOptions {
   const { common, tokens, pods } = plane;
   const { options, host, log, ranges } = common;
   const address = (): string => `${host.includes(":") ? `[${host}]` : host}:${port()}`;
   return {
-    audit: plane.wire,
+    audit: plane.externalAudit,
     faults: plane.faults.requests,
-    pods: pods?.serving ?? kubeletsElsewhere(plane),
+    pods: pods?.serving ?? remoteKubeletRuntime(plane),
     clock: systemClock,
     // a client cannot connect to 0.0.0.0 or ::, so a real address is given
-    address: (socket) => `${isInner(socket) ? API_ADDRESS : urlHost(host)}:${port()}`,
+    address: (socket) => `${isInProcessSocket(socket) ? API_ADDRESS : urlHost(host)}:${port()}`,
     ready: () => ready() && !plane.halted,
     flags: () => ({
       ...apiServerFlags(address(), options.authorization ?? "RBAC", ranges, tokens.issuers, options.clientCaFile),
@@ -37,40 +37,40 @@ export function frontOf(plane: ControlPlane, port: () => number, ready: () => bo
       ...options.flags,
     }),
     metrics: () => plane.context.queues.text() + (plane.dns?.metrics.text() ?? ""),
-    control: controlOf(plane),
+    control: getControlRoutes(plane),
     onInternalError: (error, request) => log.error({ error: (error as Error).stack ?? String(error), url: request.url }, "internal error"),
   };
 }
 
 /** Undefined where the cluster may not reach anything outside of this process, or cannot make itself known there. */
-function kubeletsElsewhere({ common, informers }: ControlPlane): HttpOptions["pods"] {
+function remoteKubeletRuntime({ common, informers }: ControlPlane): HttpOptions["pods"] {
   if (common.options.outside === false || !common.signs) return undefined;
   let identity: KeyAndCert | undefined;
   // source: cmd/kubeadm/app/phases/certs/certlist.go KubeadmCertKubeletClient
   const made = (): KeyAndCert =>
-    createCredential(common.credentials.certificates.ca, { name: "kube-apiserver-kubelet-client", groups: [PRIVILEGED_GROUP] }, Date.now());
-  return outerKubelets(
+    issueClientCertificate(common.credentials.certificates.ca, { name: "kube-apiserver-kubelet-client", groups: [PRIVILEGED_GROUP] }, Date.now());
+  return createRemoteKubeletRuntime(
     () => informers,
     () => (identity ??= made()),
   );
 }
 
-const NOBODY: Authorities = { certificates: [], pem: "" };
+const NO_CLIENT_CAS: ClientCaBundle = { certificates: [], pem: "" };
 
 /** Listens at this port (0: any free port). Error: the operating system's. */
-export async function listen(plane: ControlPlane, wanted: number, ready: () => boolean, undo: ShutdownStack): Promise<number> {
+export async function listen(plane: ControlPlane, wanted: number, ready: () => boolean, shutdown: ShutdownStack): Promise<number> {
   let port = wanted;
   const { tls } = plane.common;
   // To send the list of client certificate authorities, Node first parses all authorities that it knows, which takes a tenth of the start. So the list is empty
   // until the cluster is ready.
-  const clients = (): Authorities => (ready() ? tls.clients() : NOBODY);
-  const front = plane.server.http({ ...frontOf(plane, () => port, ready), tls: { ...tls, clients } });
-  if (isSkipping(plane.clock)) plane.clock.guests.at(front.server, ready);
-  leadToForks(front.server, plane);
-  await front.listen({ host: plane.common.host, port, backlog: BACKLOG });
-  undo.add(() => front.close());
-  undo.add(() => front.closeStreams());
-  port = (front.server.address() as AddressInfo).port;
-  plane.door = { port, enter: (connection) => plane.common.entrance().enterInside(connection, front.server) };
+  const clients = (): ClientCaBundle => (ready() ? tls.clients() : NO_CLIENT_CAS);
+  const httpServer = plane.server.http({ ...httpServerOptions(plane, () => port, ready), tls: { ...tls, clients } });
+  if (isSkipping(plane.clock)) plane.clock.guests.observe(httpServer.server, ready);
+  routeForkRequests(httpServer.server, plane);
+  await httpServer.listen({ host: plane.common.host, port, backlog: BACKLOG });
+  shutdown.add(() => httpServer.close());
+  shutdown.add(() => httpServer.closeStreams());
+  port = (httpServer.server.address() as AddressInfo).port;
+  plane.apiListener = { port, enter: (connection) => plane.common.entrance().acceptInProcess(connection, httpServer.server) };
   return port;
 }

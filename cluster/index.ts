@@ -2,17 +2,17 @@
 
 export { ApiError, type Client, type Informers, type ResourceClient, type ResourceRef } from "../client/index.js";
 export { type ManualClock, manualClock, systemClock } from "../controllers/runtime/clock.js";
-export type { Clock, Log } from "../controllers/runtime/types.js";
+export type { Clock, Logger } from "../controllers/runtime/types.js";
 export type { KubeObject } from "../kinds/object.js";
 export type { NodePool } from "../kubelet/index.js";
 export type { AuditEvent, AuditPolicy } from "../server/audit/index.js";
 export type { AuditSettings } from "./audit.js";
 export type { Process as PodProcess } from "../programs/program.js";
-export type { ProgramPod as Pod, PodProgram, Programs, WebProgram } from "../programs/own/types.js";
+export type { ProgramContext, PodProgram, Programs, WebProgram } from "../programs/own/types.js";
 export type { Cluster, User } from "./cluster.js";
 export type { AddFault, Fault, FaultOptions, NodeFault } from "./faults.js";
-export { AUTHORIZATION_MODES, type AuthorizationMode, type ClusterOptions, ENVIRONMENTS, IMAGES, PACES } from "./options.js";
-export type { RecordedSettings, Requests } from "./recorded.js";
+export { AUTHORIZATION_MODES, type AuthorizationMode, type ClusterOptions, ENVIRONMENTS, IMAGE_MODES, PACES } from "./options.js";
+export type { RequestRecordingOptions, RecordedRequests } from "./recorded.js";
 export type { RequestSelection } from "../server/faults/selection.js";
 export type { Snapshot } from "./fork/snapshot.js";
 export { startCluster } from "./start.js";
@@ -20,15 +20,16 @@ export type { UserOptions } from "./users.js";
 export { startClusterInThread, type ThreadCluster, type ThreadOptions } from "./worker/index.js";
 export {
   type AnyObject,
-  type Calls,
+  type ClusterMethods,
   type ExecOptions,
   type ExecResult,
-  type KindWords,
+  type KindsByName,
   type ListOptions,
   type LogOptions,
-  type Place,
+  type NamespacedOptions,
   type Stored,
   WaitError,
   type WaitOptions,
 } from "./calls/index.js";
 export type { Explanation, Reason, Why, WhyOptions } from "./why.js";
+export * from "./deprecated.js";

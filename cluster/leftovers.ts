@@ -3,21 +3,21 @@ import path from "node:path";
 import { isStagingFolder } from "./snapshots/staging.js";
 
 /** All files and folders that a cluster makes in its state folder, apart from the store. */
-const OWN = ["clock", "credentials.json", "etcd", "kubeconfig", "kubernetes-version", "logs", "nodes", "pods", "snapshots", "volumes"];
-const STORE = ["store.db", "store.db-wal", "store.db-shm", "store.db-journal", "store.db-reserve"];
+const STATE_ENTRIES = ["clock", "credentials.json", "etcd", "kubeconfig", "kubernetes-version", "logs", "nodes", "pods", "snapshots", "volumes"];
+const STORE_FILES = ["store.db", "store.db-wal", "store.db-shm", "store.db-journal", "store.db-reserve"];
 
 /** Whether a cluster makes a file or folder with this name in its state folder. */
-export const isClusterFile = (name: string): boolean => OWN.includes(name) || STORE.includes(name) || isStagingFolder(name);
+export const isClusterFile = (name: string): boolean => STATE_ENTRIES.includes(name) || STORE_FILES.includes(name) || isStagingFolder(name);
 
 /**
  * To be called before a new cluster is made in a folder. The returned function removes what was made since, so that the next start can use the folder if this
  * one fails. Earlier files stay, except for the store, which was empty. The function is synchronous, so that no other process can start with these files
  * meanwhile.
  */
-export function noteFolder(folder: string): () => void {
-  const before = namesIn(folder);
+export function prepareStateCleanup(folder: string): () => void {
+  const before = tryReadDir(folder);
   return () => {
-    for (const name of [...STORE, ...OWN.filter((one) => !before?.includes(one))]) rmSync(path.join(folder, name), { recursive: true, force: true });
+    for (const name of [...STORE_FILES, ...STATE_ENTRIES.filter((one) => !before?.includes(one))]) rmSync(path.join(folder, name), { recursive: true, force: true });
     if (before) return;
     try {
       rmdirSync(folder);
@@ -28,7 +28,7 @@ export function noteFolder(folder: string): () => void {
 }
 
 /** Undefined if the folder does not exist. */
-function namesIn(folder: string): readonly string[] | undefined {
+function tryReadDir(folder: string): readonly string[] | undefined {
   try {
     return readdirSync(folder);
   } catch {

@@ -10,11 +10,11 @@ import { ENDPOINT_SLICES } from "../controllers/runtime/api.js";
 const SERVICE_NAME = "kubernetes.io/service-name";
 
 /** The most endpoints that are tried for each port. */
-const MOST_ASKED = 3;
+const MAX_PROBED_ENDPOINTS = 3;
 
 type ConnectToPort = StreamingRuntime["connect"];
 
-const isRefused = (connect: ConnectToPort, address: string, port: number): Promise<boolean> =>
+const isConnectionRefused = (connect: ConnectToPort, address: string, port: number): Promise<boolean> =>
   connect(address, port).then(
     (connection) => {
       connection.destroy();
@@ -25,7 +25,7 @@ const isRefused = (connect: ConnectToPort, address: string, port: number): Promi
   );
 
 /** What `mockube why` says about a service whose endpoints refuse connections. */
-export async function refusedPorts(informers: Informers, connect: ConnectToPort, about: NamedObject): Promise<ControllerDecision[]> {
+export async function explainClosedPorts(informers: Informers, connect: ConnectToPort, about: NamedObject): Promise<ControllerDecision[]> {
   const { namespace = "", name } = about;
   const slices = informers
     .informer<EndpointSlice & KubeObject>(ENDPOINT_SLICES)
@@ -38,11 +38,11 @@ export async function refusedPorts(informers: Informers, connect: ConnectToPort,
         const address = addresses?.[0] ?? "";
         if (port === undefined || protocol !== "TCP" || conditions?.ready === false) continue;
         const places = asked.get(port) ?? new Map<string, string>();
-        if (places.size < MOST_ASKED) places.set(address, targetRef?.name ?? address);
+        if (places.size < MAX_PROBED_ENDPOINTS) places.set(address, targetRef?.name ?? address);
         asked.set(port, places);
       }
   const found = [...asked].map(async ([port, places]): Promise<ControllerDecision[]> => {
-    const refusals = await Promise.all([...places].map(async ([address, pod]) => ((await isRefused(connect, address, port)) ? [pod] : [])));
+    const refusals = await Promise.all([...places].map(async ([address, pod]) => ((await isConnectionRefused(connect, address, port)) ? [pod] : [])));
     const pods = refusals.flat();
     if (pods.length === 0) return [];
     return [

@@ -10,10 +10,10 @@ export interface ServerNames {
 const NAMES = ["localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local"];
 const ADDRESSES = ["127.0.0.1", "::1"];
 /** The names by which containers of Docker and Podman reach the machine that they run on. */
-const SEEN_FROM_CONTAINERS = ["host.docker.internal", "host.containers.internal"];
+const CONTAINER_HOST_NAMES = ["host.docker.internal", "host.containers.internal"];
 
 /** An address or a name in its usual form: `[::1]` and `0::1` are `::1`. Throws an error with one sentence if it is neither. */
-export function hostOf(text: string): string {
+export function normalizeHost(text: string): string {
   // the fast path for almost all clusters
   if (isIPv4(text)) return text;
   // a link-local address: the zone is only for the socket
@@ -25,7 +25,7 @@ export function hostOf(text: string): string {
 }
 
 /** Whether a server that listens at this address can be reached at every address of the machine. */
-export const isEverywhere = (host: string): boolean => host === "0.0.0.0" || host === "::";
+export const isUnspecifiedAddress = (host: string): boolean => host === "0.0.0.0" || host === "::";
 
 /** The host part of a URL by which this machine reaches the server. */
 export function urlHost(host: string): string {
@@ -37,20 +37,20 @@ export function urlHost(host: string): string {
 /**
  * The names and addresses by which clients may reach a server that listens at `host`, including the names in `more`. `machine`: returns those of the machine.
  */
-export function serverNames(host: string, more: readonly string[] = [], machine = thisMachine): ServerNames {
-  const all = [host, ...more.map(hostOf)].filter((one) => !isEverywhere(one));
-  if (isEverywhere(host)) all.push(...machine(), ...SEEN_FROM_CONTAINERS);
+export function serverNames(host: string, more: readonly string[] = [], machine = localHostNames): ServerNames {
+  const all = [host, ...more.map(normalizeHost)].filter((one) => !isUnspecifiedAddress(one));
+  if (isUnspecifiedAddress(host)) all.push(...machine(), ...CONTAINER_HOST_NAMES);
   const isAddress = (one: string): boolean => isIP(one) !== 0;
   const addresses = all.filter(isAddress).map((one) => one.split("%")[0]);
   return { names: [...new Set([...NAMES, ...all.filter((one) => !isAddress(one))])], addresses: [...new Set([...ADDRESSES, ...addresses])] };
 }
 
 /** The machine's name and addresses. Link-local addresses are left out: they come and go with containers, and clients do not use them. */
-function thisMachine(): string[] {
+function localHostNames(): string[] {
   const addresses = Object.values(os.networkInterfaces()).flatMap((list = []) => list.filter(({ internal }) => !internal).map(({ address }) => address));
   return [os.hostname(), ...addresses.filter((address) => !address.startsWith("fe80:"))].flatMap((one) => {
     try {
-      return [hostOf(one)];
+      return [normalizeHost(one)];
     } catch {
       // the machine's name may not be a valid host name
       return [];

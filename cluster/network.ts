@@ -7,17 +7,17 @@ import { createPolicies, NAME_SERVER, type Policies } from "../kubelet/policies/
 import { createProxy, type ServiceProxy } from "../kubelet/proxy.js";
 import { createProxyPorts, isProxyPort } from "../kubelet/proxyserver.js";
 import type { ContainersOptions } from "../programs/runtime.js";
-import type { Inner } from "../server/http/entrance.js";
+import type { InProcessConnection } from "../server/http/entrance.js";
 import { API_ADDRESS } from "./bootstrap.js";
 import { serveProxyPorts } from "./proxyservers.js";
 
 /** Where a server accepts connections from within this process. */
-export interface InnerDoor {
+export interface InProcessListener {
   /** The same port as for external clients. */
   readonly port: number;
   /** The addresses in the endpoints of default/kubernetes; absent: API_ADDRESS. */
   addresses?(): readonly string[];
-  enter(connection: Inner): void;
+  enter(connection: InProcessConnection): void;
 }
 
 interface NetworkOptions {
@@ -26,7 +26,7 @@ interface NetworkOptions {
   /** Chooses one of a service's pods. */
   readonly random: () => number;
   now(): number;
-  api(): InnerDoor | undefined;
+  api(): InProcessListener | undefined;
   /** The pod with this address, if its status does not show the address yet. */
   early(address: string): { readonly namespace: string; readonly name: string } | undefined;
   /** The address of DNS for pods. */
@@ -59,7 +59,7 @@ export function serveNames(connection: Duplex, ask: NetworkOptions["ask"]): void
   });
 }
 
-const isNameServer = (address: string, port: number): boolean => address === NAME_SERVER.address && port === NAME_SERVER.port;
+const isDnsAddress = (address: string, port: number): boolean => address === NAME_SERVER.address && port === NAME_SERVER.port;
 
 export function createNetwork({ informers, names, ask, api, early, ...rest }: NetworkOptions): ClusterNetwork {
   let parts: { readonly proxy: ServiceProxy; readonly policies: Policies; readonly servers: ReturnType<typeof serveProxyPorts> } | undefined;
@@ -81,10 +81,10 @@ export function createNetwork({ informers, names, ask, api, early, ...rest }: Ne
         const isAnswered = isNames && typeof route === "object" && route.places.some(({ address }) => early(address) !== undefined);
         return isNames && !isAnswered ? { places: [NAME_SERVER] } : route;
       },
-      answers: ({ address, port }) => (isNameServer(address, port) ? ask : undefined),
+      answers: ({ address, port }) => (isDnsAddress(address, port) ? ask : undefined),
       lets: (...asked) => made().policies.lets(...asked),
       host(address, port, from) {
-        if (isNameServer(address, port)) return (connection) => serveNames(connection, ask);
+        if (isDnsAddress(address, port)) return (connection) => serveNames(connection, ask);
         const door = api();
         if (door && port === door.port && (door.addresses?.() ?? [API_ADDRESS]).includes(address)) return (connection) => door.enter(connection);
         return isProxyPort(port) ? made().servers(address, port, from) : undefined;

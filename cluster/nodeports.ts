@@ -8,8 +8,8 @@ import type { ServicePort, ServiceSpec } from "../kinds/schema/api/core.v1.js";
 import { internalAddress } from "../kubelet/addresses.js";
 import type { Datagrams } from "../programs/container.js";
 import type { StreamingRuntime } from "../server/streams/pods.js";
-import { type DatagramFlow, listenForDatagrams } from "./datagrams.js";
-import { type ListeningPort, listenAt } from "./sockets.js";
+import { type DatagramFlow, listenUdp } from "./datagrams.js";
+import { type ListeningPort, listenTcp } from "./sockets.js";
 
 const LOOPBACK = "127.0.0.1";
 
@@ -23,7 +23,7 @@ interface PublishOptions {
 }
 
 /** Copies data in both directions until both sides have ended. An error on one side closes the other. */
-function join(socket: Socket, inner: Duplex): void {
+function pipeBothWays(socket: Socket, inner: Duplex): void {
   const ends = [
     [socket, inner],
     [inner, socket],
@@ -42,26 +42,26 @@ interface PublishedPort {
 }
 
 /** The node ports by protocol and number: services can use the same number for TCP and UDP. */
-const portsOf = (service: KubeObject | undefined): ReadonlyMap<string, PublishedPort> =>
+const nodePortsByKey = (service: KubeObject | undefined): ReadonlyMap<string, PublishedPort> =>
   new Map(
     ((service?.spec?.ports ?? []) as readonly ServicePort[]).flatMap(({ nodePort, protocol = "TCP" }) =>
       nodePort && (protocol === "TCP" || protocol === "UDP") ? [[`${protocol} ${nodePort}`, { protocol, nodePort }]] : [],
     ),
   );
 
-interface Published {
+interface NodePortPublisher {
   /** Resolves when the ports of all current services are open. */
   settled(): Promise<void>;
   stop(): void;
 }
 
-export function publishNodePorts({ informers, connect, bind, warn }: PublishOptions): Published {
+export function publishNodePorts({ informers, connect, bind, warn }: PublishOptions): NodePortPublisher {
   const nodes = informers.informer<Node>(NODES);
   const services = informers.informer<KubeObject>(SERVICES);
   const open = new Map<string, Promise<ListeningPort | undefined>>();
 
   /** Connects through the first node that accepts: with externalTrafficPolicy Local, some nodes refuse. */
-  const reach = async (port: number): Promise<Duplex> => {
+  const dialNodePort = async (port: number): Promise<Duplex> => {
     let problem: unknown = new Error("there is no node");
     for (const node of nodes.list())
       try {
@@ -73,22 +73,22 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
   };
   const enter = async (socket: Socket, port: number): Promise<void> => {
     try {
-      const inner = await reach(port);
+      const inner = await dialNodePort(port);
       if (socket.destroyed) inner.destroy();
-      else join(socket, inner);
+      else pipeBothWays(socket, inner);
     } catch {
       socket.resetAndDestroy();
     }
   };
   /** The target of datagrams. With externalTrafficPolicy Local, only some nodes accept them, but the cluster IP leads to the same endpoints. */
-  const placeOf = (service: KubeObject | undefined, nodePort: number): readonly [address: string, port: number] => {
+  const udpTarget = (service: KubeObject | undefined, nodePort: number): readonly [address: string, port: number] => {
     const { externalTrafficPolicy, clusterIP = "", ports = [] } = (service?.spec ?? {}) as ServiceSpec;
     if (externalTrafficPolicy !== "Local") return [internalAddress(nodes.list()[0]) ?? "", nodePort];
     return [clusterIP, ports.find((one) => one.nodePort === nodePort && one.protocol === "UDP")?.port ?? 0];
   };
   const flow = ({ metadata: { namespace = "", name = "" } }: KubeObject, nodePort: number, answer: (message: Uint8Array) => void): DatagramFlow => {
     const inner = bind(answer);
-    const place = placeOf(services.get(namespace, name), nodePort);
+    const place = udpTarget(services.get(namespace, name), nodePort);
     return { send: (message) => inner.send(message, ...place), close: () => inner.close() };
   };
   const add = (service: KubeObject, key: string, { protocol, nodePort }: PublishedPort): void => {
@@ -100,17 +100,17 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
     };
     const opening =
       protocol === "UDP"
-        ? listenForDatagrams(LOOPBACK, nodePort, (answer) => flow(service, nodePort, answer))
-        : listenAt(LOOPBACK, nodePort, (socket) => enter(socket, nodePort));
+        ? listenUdp(LOOPBACK, nodePort, (answer) => flow(service, nodePort, answer))
+        : listenTcp(LOOPBACK, nodePort, (socket) => enter(socket, nodePort));
     open.set(key, opening.catch(failed));
   };
   const remove = (key: string): void => {
-    void open.get(key)?.then((door) => door?.close());
+    void open.get(key)?.then((listener) => listener?.close());
     open.delete(key);
   };
   const change = (service: KubeObject | undefined, old: KubeObject | undefined): void => {
-    const wanted = portsOf(service);
-    for (const key of portsOf(old).keys()) if (!wanted.has(key)) remove(key);
+    const wanted = nodePortsByKey(service);
+    for (const key of nodePortsByKey(old).keys()) if (!wanted.has(key)) remove(key);
     for (const [key, port] of wanted) add(service as KubeObject, key, port);
   };
   const unhandle = services.handle({

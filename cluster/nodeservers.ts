@@ -5,7 +5,7 @@ import { indexByNode } from "../controllers/runtime/podutil.js";
 import { quantityValue } from "../apimachinery/quantity.js";
 import { isStopped, KUBELET_PORT } from "../kubelet/node/status.js";
 import type { KubeletHost } from "../kubelet/server/host.js";
-import type { Inner } from "../server/http/entrance.js";
+import type { InProcessConnection } from "../server/http/entrance.js";
 import { API_ADDRESS } from "./bootstrap.js";
 import { createKubeletServer, type KubeletServer, type KubeletServerOptions } from "./kubeletserver.js";
 
@@ -18,7 +18,7 @@ interface NodeHost extends Omit<KubeletHost, "node" | "pods" | "room"> {
 
 export interface NodeServers {
   /** Accepts connections for the kubelet at an address; undefined if no running kubelet has it. */
-  at(address: string, port: number): ((connection: Inner) => void) | undefined;
+  at(address: string, port: number): ((connection: InProcessConnection) => void) | undefined;
   /** The server of a node's kubelet. */
   of(node: string): KubeletServer;
 }

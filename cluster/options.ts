@@ -1,4 +1,4 @@
-import type { Clock, Log } from "../controllers/runtime/types.js";
+import type { Clock, Logger } from "../controllers/runtime/types.js";
 import type { Environment } from "../controllers/volume/index.js";
 import type { PodsMode } from "../dns/plugins/kubernetes/answer.js";
 import type { Images, NodePool, Pace } from "../kubelet/index.js";
@@ -7,7 +7,7 @@ import type { AdmissionSettings } from "../server/pipeline/admission/switches.js
 import type { UserInfo } from "../server/pipeline/types.js";
 import type { AuditSettings } from "./audit.js";
 import type { IngressSettings } from "./ingress/index.js";
-import type { RecordedSettings } from "./recorded.js";
+import type { RequestRecordingOptions } from "./recorded.js";
 import type { ServiceAccountOptions } from "./serviceaccounts.js";
 
 /** The names of kube-apiserver's authorization modes. */
@@ -156,12 +156,12 @@ export interface ClusterOptions extends ServiceAccountOptions {
    * What is recorded of clients' requests, for `Cluster.requests`. Default: the last 10,000, without objects. false: nothing, at no cost, until
    * `requests.clear()`. true: also records the test's own calls, like `{ calls: true }`.
    */
-  readonly requests?: RecordedSettings | boolean;
+  readonly requests?: RequestRecordingOptions | boolean;
   /** Returns the URL of a page about the cluster, which `mockube ui` asks for. Absent: there is no page. */
   readonly page?: () => string | undefined;
   /** The seed of all random choices, such as names and placement; random by default. */
   readonly seed?: number;
-  readonly log?: Log;
+  readonly log?: Logger;
   /** Called before each step of the start. */
   onProgress?(step: string): void;
   /**
@@ -173,6 +173,6 @@ export interface ClusterOptions extends ServiceAccountOptions {
 
 export const ENVIRONMENTS: readonly Environment[] = ["eks", "gke", "aks", "kind", "minikube", "k3s", "none"];
 export const PACES: readonly Pace[] = ["instant", "brisk", "real"];
-export const IMAGES: readonly Images[] = ["known", "any"];
+export const IMAGE_MODES: readonly Images[] = ["known", "any"];
 export const AUTHORIZATION_MODES: readonly AuthorizationMode[] = ["RBAC", "AlwaysAllow"];
 export const WEBHOOKS_MODES: readonly WebhooksMode[] = ["lenient", "strict"];

@@ -6,7 +6,7 @@ import type { ContainersOptions } from "../programs/runtime.js";
 import { serveNames } from "./network.js";
 
 /** `responder`: the cluster's DNS; undefined if it is off. */
-export function podNames(responder: () => Pick<DnsResponder, "inPod"> | undefined): NonNullable<ContainersOptions["serveNames"]> {
+export function createPodDnsFactory(responder: () => Pick<DnsResponder, "inPod"> | undefined): NonNullable<ContainersOptions["serveNames"]> {
   /** Returns the message for a mistake in the Corefile. */
   const make = async (options: PodDnsOptions): Promise<PodDnsServer | string | undefined> => {
     try {

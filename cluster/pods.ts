@@ -3,7 +3,7 @@ import path from "node:path";
 import type { Informers } from "../client/client.js";
 import { PODS, type Pod } from "../controllers/runtime/api.js";
 import type { DecisionJournal } from "../controllers/runtime/journal.js";
-import type { Activity, Clock } from "../controllers/runtime/types.js";
+import type { ActivityTracker, Clock } from "../controllers/runtime/types.js";
 import { DEFAULT_COREFILE } from "../dns/corefile/default.js";
 import type { DnsResponder } from "../dns/index.js";
 import { RCODE } from "../dns/wire/records.js";
@@ -23,14 +23,14 @@ import { createContainers } from "../programs/runtime.js";
 import type { StreamingRuntime } from "../server/streams/pods.js";
 import { API_ADDRESS, dnsAddress } from "./bootstrap.js";
 import type { KubeletServer, KubeletServerOptions } from "./kubeletserver.js";
-import { createNetwork, type InnerDoor } from "./network.js";
+import { createNetwork, type InProcessListener } from "./network.js";
 import { createNodeServers } from "./nodeservers.js";
-import { podNames } from "./podnames.js";
+import { createPodDnsFactory } from "./podnames.js";
 import { DEFAULT_PROGRAM_MEMORY } from "./heap.js";
 
-interface ClusterPodsOptions extends Omit<KubeletOptions, "inside"> {
+interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   readonly clock: Clock;
-  readonly activity: Activity;
+  readonly activity: ActivityTracker;
   readonly journal: DecisionJournal;
   /** The state folder, or a temporary folder for a cluster in memory. */
   readonly folder: string;
@@ -58,7 +58,7 @@ interface ClusterPodsOptions extends Omit<KubeletOptions, "inside"> {
   /** Resolves when the kubelets have started and the cluster is idle, apart from components that wait for this themselves. */
   calm(): Promise<void>;
   /** Where pods reach the API server; undefined until it listens. */
-  api(): InnerDoor | undefined;
+  api(): InProcessListener | undefined;
   /** How the kubelets authenticate and authorize clients. */
   readonly access: Omit<KubeletServerOptions, "pods">;
   /** Whether another process runs this pod (by uid) or node (by name) now, so that its files stay. Absent: no other process does. */
@@ -66,9 +66,9 @@ interface ClusterPodsOptions extends Omit<KubeletOptions, "inside"> {
 }
 
 type FindStandIn = NonNullable<InsideOptions["standInFor"]>;
-type IsElsewhere = NonNullable<ClusterPodsOptions["isElsewhere"]>;
+type IsElsewhere = NonNullable<SimulatedPodsOptions["isElsewhere"]>;
 
-export interface Pods {
+export interface SimulatedPods {
   readonly kubelet: Kubelet;
   readonly serving: StreamingRuntime;
   /** The server of a node's kubelet, for connections from outside of this process. */
@@ -100,7 +100,7 @@ export function toForwardedAnswer(answer: Uint8Array): Uint8Array {
 }
 
 /** The folders, without the removal of those that another process uses. */
-const keptFolders = (folders: Folders, isElsewhere: IsElsewhere): Folders => ({
+const protectSharedFolders = (folders: Folders, isElsewhere: IsElsewhere): Folders => ({
   ...folders,
   pods: () => folders.pods().filter((uid) => !isElsewhere("pod", uid)),
   remove(of, name) {
@@ -108,14 +108,14 @@ const keptFolders = (folders: Folders, isElsewhere: IsElsewhere): Folders => ({
   },
 });
 
-const keptLogs = (logs: ContainerLogs, isElsewhere: IsElsewhere): ContainerLogs => ({
+const protectSharedLogs = (logs: ContainerLogs, isElsewhere: IsElsewhere): ContainerLogs => ({
   ...logs,
   forget(uid) {
     if (!isElsewhere("pod", uid)) logs.forget(uid);
   },
 });
 
-export function createPods({
+export function createSimulatedPods({
   clock,
   activity,
   journal,
@@ -136,7 +136,7 @@ export function createPods({
   usage,
   isElsewhere = () => false,
   ...options
-}: ClusterPodsOptions): Pods {
+}: SimulatedPodsOptions): SimulatedPods {
   const network = createNetwork({
     informers,
     journal,
@@ -156,20 +156,20 @@ export function createPods({
     wake: (address) => kubelet.inside.wakeAddress(address),
     ...network.options,
     host: (address, port, from) => network.options.host(address, port, from) ?? kubelets.at(address, port),
-    serveNames: podNames(dns),
+    serveNames: createPodDnsFactory(dns),
     work: activity,
     programs,
     memory: programMemory,
   });
-  const logs = keptLogs(createLogs({ folder: path.join(folder, "logs"), now: () => clock.now() }), isElsewhere);
+  const logs = protectSharedLogs(createLogs({ folder: path.join(folder, "logs"), now: () => clock.now() }), isElsewhere);
   // most programs wait for a client, and get their tokens with it
-  const begins = ({ image = "", command, args }: Container): boolean => containers.natureOf(heldImage(image).full, command, args) === "acts";
+  const begins = ({ image = "", command, args }: Container): boolean => containers.classifyCommand(heldImage(image).full, command, args) === "acts";
   const isPrepared = hasTokens && ((pod: Pod, wake: () => void): boolean => !pod.spec.containers.some(begins) || hasTokens(pod, wake));
   const renewsTokens = hasTokens !== undefined;
   const place = {
     isPrepared,
     renewsTokens,
-    folders: keptFolders(createFolders(folder), isElsewhere),
+    folders: protectSharedFolders(createFolders(folder), isElsewhere),
     dns: { address: nameServer, domain: DEFAULT_COREFILE.domain },
     token,
   };

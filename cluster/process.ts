@@ -1,4 +1,4 @@
 import { runInThisContext } from "node:vm";
 
 /** The real process object. Jest gives tests a copy: changes to its environment do not reach the programs that they start, and it has no exit event. */
-export const ownProcess = runInThisContext("process") as NodeJS.Process;
+export const realProcess = runInThisContext("process") as NodeJS.Process;

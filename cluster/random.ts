@@ -20,13 +20,13 @@ export function seededRandom(seed: number): Random {
 
 /** `00` to `ff`. */
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
-const two = (word: number, shift: number): string => HEX[(word >>> (shift + 8)) & 255] + HEX[(word >>> shift) & 255];
+const hex16 = (word: number, shift: number): string => HEX[(word >>> (shift + 8)) & 255] + HEX[(word >>> shift) & 255];
 
 /** A version 4 UUID. */
-export function uuidFrom(random: () => number): string {
+export function randomUuid(random: () => number): string {
   const draw = (): number => Math.floor(random() * 0x1_0000_0000);
   const [a, b, c, d] = [draw(), draw(), draw(), draw()];
   const version = (b & 0x0fff) | 0x4000;
   const variant = ((c >>> 16) & 0x3fff) | 0x8000;
-  return `${two(a, 16)}${two(a, 0)}-${two(b, 16)}-${two(version, 0)}-${two(variant, 0)}-${two(c, 0)}${two(d, 16)}${two(d, 0)}`;
+  return `${hex16(a, 16)}${hex16(a, 0)}-${hex16(b, 16)}-${hex16(version, 0)}-${hex16(variant, 0)}-${hex16(c, 0)}${hex16(d, 16)}${hex16(d, 0)}`;
 }

@@ -1,14 +1,14 @@
 /** Records requests, so that tests can look at them later. */
 import type { KindCatalogue } from "../kinds/catalogue.js";
 import type { AuditRecord } from "../server/audit/event.js";
-import { type Audience, type AuditEvent, type AuditPolicy, createTrail, eventOf } from "../server/audit/index.js";
+import { type AuditBroadcaster, type AuditEvent, type AuditPolicy, createAuditSink, toAuditEvent } from "../server/audit/index.js";
 import { badRequest } from "../server/errors.js";
 import { checkOptionNames } from "../server/faults/check.js";
 import { checkSelection, type RequestSelection, SELECTION, compileRequestSelection } from "../server/faults/selection.js";
 import { RecentRequests } from "./latest.js";
 
 /** What is recorded of requests. */
-export interface RecordedSettings {
+export interface RequestRecordingOptions {
   /** The number of requests that are kept; default the last 10,000. */
   readonly keep?: number;
   /** Also records the bodies of requests. Default: only user, action, time and result. */
@@ -23,9 +23,9 @@ export interface RecordedSettings {
 }
 
 /** The settings of the option `requests`: `true` also records the test's own calls. */
-export const recordedSettings = (given: RecordedSettings | boolean = {}): RecordedSettings | false => (given === true ? { calls: true } : given);
+export const resolveRecordingOptions = (given: RequestRecordingOptions | boolean = {}): RequestRecordingOptions | false => (given === true ? { calls: true } : given);
 
-export interface Requests {
+export interface RecordedRequests {
   /**
    * The requests for resources so far, the oldest first: `requests({ verb: "patch", resource: "pods" })`. A request appears before its client has the answer; a
    * long one, such as a watch, appears when it begins.
@@ -37,29 +37,29 @@ export interface Requests {
   readonly dropped: number;
 }
 
-const KEEP = 10_000;
-interface Audiences {
+const DEFAULT_KEEP = 10_000;
+interface AuditSources {
   /** Also receives the requests of the cluster's own controllers. */
-  readonly all: Audience;
-  readonly wire: Audience;
+  readonly all: AuditBroadcaster;
+  readonly externalAudit: AuditBroadcaster;
 }
 
-export function recordRequests(settings: RecordedSettings | false, kinds: KindCatalogue, { all, wire }: Audiences, now: () => number): Requests {
-  const { keep = KEEP, objects = false, controllers = false } = settings || {};
+export function recordRequests(settings: RequestRecordingOptions | false, kinds: KindCatalogue, { all, externalAudit }: AuditSources, now: () => number): RecordedRequests {
+  const { keep = DEFAULT_KEEP, objects = false, controllers = false } = settings || {};
   const latest = new RecentRequests(keep);
   const policy: AuditPolicy = { omitStages: ["RequestReceived"], rules: [{ level: objects ? "Request" : "Metadata", resources: [{ group: "*" }] }] };
   let recording = false;
   const record = (): void => {
-    if (!recording) (controllers ? all : wire).join({ ...createTrail(policy, now, [(event) => latest.add(event)]), isPatient: true });
+    if (!recording) (controllers ? all : externalAudit).subscribe({ ...createAuditSink(policy, now, [(event) => latest.add(event)]), readsLazily: true });
     recording = true;
   };
   if (settings !== false) record();
   const ask = (selection: RequestSelection = {}): AuditEvent[] => {
     if (!recording) throw badRequest("the requests of this cluster are not recorded: clear() begins with it, or POST /mockube/requests/recorded");
     checkOptionNames(selection, SELECTION);
-    return latest.all.filter(createRequestFilter(selection, kinds)).map(eventOf);
+    return latest.all.filter(createRequestFilter(selection, kinds)).map(toAuditEvent);
   };
-  return Object.defineProperties(ask as Requests, {
+  return Object.defineProperties(ask as RecordedRequests, {
     clear: {
       value: () => {
         latest.clear();
@@ -74,10 +74,10 @@ export function recordRequests(settings: RecordedSettings | false, kinds: KindCa
 export function createRequestFilter(selection: RequestSelection, kinds: KindCatalogue): (event: AuditRecord) => boolean {
   checkSelection(selection, kinds);
   const fits = compileRequestSelection(selection, kinds);
-  return (event) => fits(askedBy(event));
+  return (event) => fits(requestAttributes(event));
 }
 
-function askedBy({ head: { verb, objectRef = {}, user, impersonatedUser } }: AuditRecord): Parameters<ReturnType<typeof compileRequestSelection>>[0] {
+function requestAttributes({ head: { verb, objectRef = {}, user, impersonatedUser } }: AuditRecord): Parameters<ReturnType<typeof compileRequestSelection>>[0] {
   const { apiGroup: group = "", apiVersion: version, resource = "", subresource = "", namespace = "", name = "" } = objectRef;
   return { verb, group, version, resource, subresource, namespace, name, user: (impersonatedUser ?? user).username ?? "" };
 }

@@ -38,7 +38,7 @@ function checkJwksUri(uri: string): void {
 }
 
 /** Reads a file of keys. Throws if it cannot be read or has no keys. */
-async function keysIn<T>(file: string, what: string, parse: (text: string) => T): Promise<T> {
+async function readKeyFile<T>(file: string, what: string, parse: (text: string) => T): Promise<T> {
   try {
     return parse(decodeText(await readFile(file)));
   } catch (error) {
@@ -54,8 +54,8 @@ export async function tokenSettings(options: ServiceAccountOptions, own: string)
   const issuers: TokenSettings["issuers"] = [first, ...others];
   checkIssuers(issuers);
   if (jwksUri !== undefined) checkJwksUri(jwksUri);
-  const given = file === undefined ? undefined : await keysIn(file, "private", signingKey);
-  const known = (await Promise.all(files.map((name) => keysIn(name, "public", publicKeys)))).flat();
+  const given = file === undefined ? undefined : await readKeyFile(file, "private", signingKey);
+  const known = (await Promise.all(files.map((name) => readKeyFile(name, "public", publicKeys)))).flat();
   let made = given;
   const signing = () => (made ??= signingKey(own));
   // the cluster's own key is not in the caller's files

@@ -1,8 +1,8 @@
 /** A moment of a start that other parts wait for. It may be given more than once. */
-export function signal(): { readonly given: Promise<void>; give(): void } {
-  let give = (): void => {};
-  const given = new Promise<void>((resolve) => {
-    give = resolve;
+export function createDeferred(): { readonly promise: Promise<void>; fulfill(): void } {
+  let fulfill = (): void => {};
+  const promise = new Promise<void>((resolve) => {
+    fulfill = resolve;
   });
-  return { given, give };
+  return { promise, fulfill };
 }

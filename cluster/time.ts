@@ -1,10 +1,10 @@
 import type { ManualClock } from "../controllers/runtime/clock.js";
-import type { Activity } from "../controllers/runtime/types.js";
-import { shown } from "./rules.js";
-import { createTurns } from "../client/turns.js";
+import type { ActivityTracker } from "../controllers/runtime/types.js";
+import { formatOptionValue } from "./rules.js";
+import { createLimiter } from "../client/turns.js";
 
 /** The result of moving a clock until the cluster was idle. */
-interface Settled {
+interface SettleResult {
   /** How far the clock was moved, in milliseconds. */
   readonly movedMs: number;
   /** There is more work beyond the limit, such as an endless back-off or a deadline of tomorrow. */
@@ -21,7 +21,7 @@ export interface ManualTime {
    * Moves the clock until the cluster has nothing left to do: no queued work, and no timers that matter. Repeated work (leases, resyncs, the schedules of
    * CronJobs) does not count. Stops after `withinMs` at the latest, because a crashing container restarts for ever.
    */
-  settle(withinMs?: number): Promise<Settled>;
+  settle(withinMs?: number): Promise<SettleResult>;
 }
 
 /** How far `settle` moves the clock by default: an hour. */
@@ -29,17 +29,17 @@ const SETTLE_WITHIN_MS = 3_600_000;
 
 /** An invalid number would make the cluster's time invalid. */
 function checkMs(call: string, ms: unknown): void {
-  if (!Number.isFinite(ms)) throw new TypeError(`time.${call} takes milliseconds, such as 3_600_000 for an hour, not ${shown(ms)}`);
+  if (!Number.isFinite(ms)) throw new TypeError(`time.${call} takes milliseconds, such as 3_600_000 for an hour, not ${formatOptionValue(ms)}`);
 }
 
 /** If only leases and Events have changed for this long, all repeated work has run and found nothing to do. */
 const QUIET_MS = 20_000;
 /** The last part before the target time is always passed timer by timer, so that work which a leap has started can finish. */
-const LAST_MS = 120_000;
+const FINAL_STEPPING_MS = 120_000;
 
 /** The time to which the clock may leap directly, without running repeated timers. Undefined: it moves to the next timer. */
-export function leapTo(now: number, changed: number, wanted = Number.POSITIVE_INFINITY, until = Number.POSITIVE_INFINITY): number | undefined {
-  const to = Math.min(wanted, until - LAST_MS);
+export function nextLeapTarget(now: number, changed: number, wanted = Number.POSITIVE_INFINITY, until = Number.POSITIVE_INFINITY): number | undefined {
+  const to = Math.min(wanted, until - FINAL_STEPPING_MS);
   return now - changed >= QUIET_MS && to - now > QUIET_MS ? to : undefined;
 }
 
@@ -50,8 +50,8 @@ interface ManualTimeOptions {
   follow?(onChange: () => void): { stop(): void };
 }
 
-export function manualTime(clock: ManualClock, activity: Pick<Activity, "idle">, { onMoved = async () => {}, follow }: ManualTimeOptions = {}): ManualTime {
-  const inTurn = createTurns();
+export function manualTime(clock: ManualClock, activity: Pick<ActivityTracker, "idle">, { onMoved = async () => {}, follow }: ManualTimeOptions = {}): ManualTime {
+  const inTurn = createLimiter();
   /** Moves the clock from timer to timer up to `until`, while `goOn` returns true. It leaps when nothing changes. */
   const run = async (until: number, goOn: () => boolean): Promise<void> => {
     let changed = follow ? clock.now() : Number.POSITIVE_INFINITY;
@@ -61,7 +61,7 @@ export function manualTime(clock: ManualClock, activity: Pick<Activity, "idle">,
     try {
       await activity.idle();
       for (let next = clock.next(); goOn() && next !== undefined && next <= until; next = clock.next()) {
-        const to = leapTo(clock.now(), changed, clock.wanted(), until);
+        const to = nextLeapTarget(clock.now(), changed, clock.wanted(), until);
         if (to === undefined) clock.advance(next - clock.now());
         else await clock.leap(to, () => activity.idle());
         await activity.idle();

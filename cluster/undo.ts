@@ -6,7 +6,7 @@ export interface ShutdownStack {
   unwind(): Promise<void>;
 }
 
-export function createUndo(): ShutdownStack {
+export function createShutdownStack(): ShutdownStack {
   const steps: (() => unknown)[] = [];
   let unwinding: Promise<void> | undefined;
   let isOver = false;

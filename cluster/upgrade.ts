@@ -2,9 +2,9 @@
 import path from "node:path";
 import type { KubernetesVersion } from "../kinds/releases/index.js";
 import { openStore, type Store } from "../storage/index.js";
-import { kindsIn } from "./snapshots/disk.js";
+import { readStoredKinds } from "./snapshots/disk.js";
 import { commitAll, diffObjects } from "./snapshots/objects.js";
-import { keepVersion } from "./versionfile.js";
+import { writeVersionFile } from "./versionfile.js";
 
 export interface Upgrade {
   /** The start has succeeded. */
@@ -22,11 +22,11 @@ export function beginUpgrade(folder: string, opened: Store, previous: Kubernetes
       let store: Store | undefined;
       try {
         store = openStore({ file: path.join(folder, "store.db"), fsync: true });
-        await commitAll(store, diffObjects({ store, kinds: kindsIn(store) }, { store: before, kinds: kindsIn(before) }));
+        await commitAll(store, diffObjects({ store, kinds: readStoredKinds(store) }, { store: before, kinds: readStoredKinds(before) }));
         // watches must not replay objects of the newer version
         if (store.revision > before.revision) await store.compact(store.revision);
         // last, so that after a crash the folder never has objects that are newer than its version
-        keepVersion(folder, previous);
+        writeVersionFile(folder, previous);
       } finally {
         await Promise.all([store?.close(), before.close()]);
       }

@@ -2,8 +2,8 @@
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { subjectOf } from "../kinds/certificates/subject.js";
 import type { KeyAndCert } from "../server/auth/ca.js";
-import { signFor } from "../server/auth/sign.js";
-import { checkCall, isText, type OptionRule, texts } from "./rules.js";
+import { issueCertificate } from "../server/auth/sign.js";
+import { validateCallOptions, isNonEmptyString, type OptionRule, stringList } from "./rules.js";
 
 export interface UserOptions {
   readonly name: string;
@@ -13,7 +13,7 @@ export interface UserOptions {
 }
 
 /** The certificate, key and kubeconfig of a user. */
-export interface Credential extends KeyAndCert {
+export interface UserCredential extends KeyAndCert {
   readonly name: string;
   readonly groups: readonly string[];
   /** RFC 3339. */
@@ -21,14 +21,14 @@ export interface Credential extends KeyAndCert {
 }
 
 const OPTIONS: Readonly<Record<keyof UserOptions, OptionRule>> = {
-  name: { is: "the name of the user", fits: isText },
-  groups: texts("groups"),
-  seconds: { is: "a number of seconds", fits: (value) => (typeof value === "number" || isText(value)) && Number.isFinite(Number(value)) },
+  name: { expected: "the name of the user", isValid: isNonEmptyString },
+  groups: stringList("groups"),
+  seconds: { expected: "a number of seconds", isValid: (value) => (typeof value === "number" || isNonEmptyString(value)) && Number.isFinite(Number(value)) },
 };
 
 /** Throws a TypeError for an option that would have no effect. */
-export function checkedUser(options: UserOptions): UserOptions {
-  checkCall("user", options ?? {}, OPTIONS);
+export function validateUserOptions(options: UserOptions): UserOptions {
+  validateCallOptions("user", options ?? {}, OPTIONS);
   if (options?.name === undefined) throw new TypeError('user: who is it? Write user({ name: "jane" })');
   return options;
 }
@@ -41,13 +41,13 @@ const ORGANIZATION = "2.5.4.10";
  * Makes a key and a certificate. `now`: milliseconds since the epoch. Source of the usages: cmd/kubeadm/app/phases/kubeconfig
  * newClientCertConfigFromKubeConfigSpec.
  */
-export function createCredential(ca: KeyAndCert, { name, groups = [], seconds = YEAR }: UserOptions, now: number): Credential {
+export function issueClientCertificate(ca: KeyAndCert, { name, groups = [], seconds = YEAR }: UserOptions, now: number): UserCredential {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const texts = new Map([
     [COMMON_NAME, [name]],
     [ORGANIZATION, [...new Set(groups)]],
   ]);
-  const cert = signFor(ca, { subject: subjectOf(texts), key: publicKey }, { usages: ["digital signature", "key encipherment", "client auth"], seconds, now });
+  const cert = issueCertificate(ca, { subject: subjectOf(texts), key: publicKey }, { usages: ["digital signature", "key encipherment", "client auth"], seconds, now });
   const key = privateKey.export({ type: "pkcs8", format: "pem" }) as string;
   return { name, groups: texts.get(ORGANIZATION) ?? [], expires: new Date(new X509Certificate(cert).validTo).toISOString(), cert, key };
 }

@@ -1,6 +1,6 @@
 import type { Client } from "../client/index.js";
 import type { ControllerDecision, DecisionJournal, NamedObject } from "../controllers/runtime/journal.js";
-import { inEnglish, type Phrase, say, sayValue } from "../controllers/runtime/phrase.js";
+import { inEnglish, type Phrase, say, formatPhraseValue } from "../controllers/runtime/phrase.js";
 import { explain } from "../controllers/why/explain.js";
 import { type DecisionChain, type PhraseTeller, paragraph, sentence, explainStoppedClock, subject } from "../controllers/why/sentence.js";
 import type { KindCatalogue } from "../kinds/catalogue.js";
@@ -8,9 +8,9 @@ import { apiVersionOf } from "../kinds/kind.js";
 import type { KubeObject } from "../kinds/object.js";
 import { oneLine } from "../kinds/text.js";
 import { isNotFound } from "../server/errors.js";
-import { targetOf } from "./calls/names.js";
-import { PLACE } from "./calls/options.js";
-import { checkCall, type OptionRule, text } from "./rules.js";
+import { resolveTarget } from "./calls/names.js";
+import { NAMESPACE_RULES } from "./calls/options.js";
+import { validateCallOptions, type OptionRule, text } from "./rules.js";
 
 /** One thing that is not done yet, or not as wanted. Times are RFC 3339. */
 export interface Reason {
@@ -53,29 +53,29 @@ export interface WhyOptions {
 /** Says what an object waits for. `object` is named as in kubectl: `pod/web-0`, `sts/web`. Errors: ApiErrors. */
 export type Why = (object: string, options?: WhyOptions) => Promise<Explanation>;
 
-const OPTIONS: Readonly<Record<keyof WhyOptions, OptionRule>> = { ...PLACE, language: { ...text, is: "a language, such as ko" } };
+const OPTIONS: Readonly<Record<keyof WhyOptions, OptionRule>> = { ...NAMESPACE_RULES, language: { ...text, expected: "a language, such as ko" } };
 
 const time = (ms: number): string => new Date(ms).toISOString();
 
-function reasonOf(link: DecisionChain, now: number, tell: PhraseTeller): Reason {
+function toReason(link: DecisionChain, now: number, tell: PhraseTeller): Reason {
   const { by, about, state, because, rule, waitsFor = [], unblocks, since, next } = link;
   return {
     by,
     about,
     state: tell(state),
     because: tell(because),
-    ...(rule === undefined ? {} : { rule: sayValue(rule, tell) }),
+    ...(rule === undefined ? {} : { rule: formatPhraseValue(rule, tell) }),
     waitsFor,
     ...(unblocks === undefined ? {} : { unblocks: tell(unblocks) }),
     ...(since === undefined ? {} : { since: time(since) }),
     ...(next ? { next: { what: tell(next.what), at: time(next.at) } } : {}),
     sentence: oneLine(sentence(link, now, tell)),
-    below: link.below.map((one) => reasonOf(one, now, tell)),
+    below: link.below.map((one) => toReason(one, now, tell)),
   };
 }
 
 /** Kinds whose controllers record everything that they hold back. For other kinds, only the garbage collector's reasons are known. */
-const KNOWN: ReadonlySet<string> = new Set([
+const EXPLAINED_KINDS: ReadonlySet<string> = new Set([
   "CertificateSigningRequest",
   "CronJob",
   "DaemonSet",
@@ -96,7 +96,7 @@ const KNOWN: ReadonlySet<string> = new Set([
 ]);
 
 /** Describes an object that waits for nothing, by its phase or its pods. */
-function atRest(about: NamedObject, { spec, status }: KubeObject): Phrase {
+function describeIdleObject(about: NamedObject, { spec, status }: KubeObject): Phrase {
   const { phase, conditions, readyReplicas } = status ?? {};
   const ready = (conditions ?? []).some((c: { type: string; status: string }) => c.type === "Ready" && c.status === "True");
   const name = subject(about);
@@ -107,10 +107,10 @@ function atRest(about: NamedObject, { spec, status }: KubeObject): Phrase {
 }
 
 /** Translations are loaded when a client asks for them. */
-const tellerFor = async (language: string | undefined): Promise<PhraseTeller> =>
+const loadTranslator = async (language: string | undefined): Promise<PhraseTeller> =>
   language === "ko" ? (await import("../controllers/why/korean.js")).inKorean : inEnglish;
 
-interface WhyParts {
+interface WhyDeps {
   readonly kinds: KindCatalogue;
   readonly client: Client;
   readonly journal: DecisionJournal;
@@ -121,12 +121,12 @@ interface WhyParts {
   refused?(service: NamedObject): Promise<readonly ControllerDecision[]>;
 }
 
-export function whyOf({ kinds, client, journal, now, still = false, refused }: WhyParts): Why {
+export function createWhy({ kinds, client, journal, now, still = false, refused }: WhyDeps): Why {
   return async (named, options = {}) => {
-    checkCall("why", options, OPTIONS, true);
+    validateCallOptions("why", options, OPTIONS, true);
     const { namespace = "default", language } = options;
-    const tell = await tellerFor(language);
-    const { kind, name, namespace: at } = targetOf(kinds, named, namespace);
+    const tell = await loadTranslator(language);
+    const { kind, name, namespace: at } = resolveTarget(kinds, named, namespace);
     const object: NamedObject = { kind: kind.kind, ...(at ? { namespace: at } : {}), name };
     const known = explain(object, (one) => journal.about(one));
     const isAsked = refused && known.length === 0 && kind.kind === "Service" && kind.group === "";
@@ -140,12 +140,12 @@ export function whyOf({ kinds, client, journal, now, still = false, refused }: W
         throw error;
       });
     const moment = now();
-    const rest = found ? [tell(KNOWN.has(kind.kind) ? atRest(object, found) : say`${subject(object)} waits for nothing that is known here`)] : [];
+    const rest = found ? [tell(EXPLAINED_KINDS.has(kind.kind) ? describeIdleObject(object, found) : say`${subject(object)} waits for nothing that is known here`)] : [];
     return {
       apiVersion: "mockube.dev/v1",
       kind: "Explanation",
       object: { apiVersion: apiVersionOf(kind), ...object, exists: found !== undefined },
-      reasons: links.map((link) => reasonOf(link, moment, tell)),
+      reasons: links.map((link) => toReason(link, moment, tell)),
       ...(still ? { timeStandsStill: true } : {}),
       text: (links.length > 0
         ? [...links.flatMap((link) => paragraph(link, moment, tell)), ...(still ? [`  ${tell(explainStoppedClock(links, moment))}`] : [])]

@@ -26,20 +26,20 @@ export interface ClientCall {
 export type CallRunner<R> = (more?: WriteOptions) => Promise<R>;
 
 /** A function around each call. Whether it is active is checked at each call. */
-export interface Wrapper {
+export interface ClientInterceptor {
   readonly isIdle: boolean;
-  around<R>(asker: ClientScope, call: ClientCall, run: CallRunner<R>): Promise<R>;
+  intercept<R>(scope: ClientScope, call: ClientCall, run: CallRunner<R>): Promise<R>;
 }
 
 /** A client in this process whose calls all go through a wrapper. */
-export function wrappedClient(inner: Client, wrapper: Wrapper, user: string, agent: string): Client {
+export function interceptClient(inner: Client, wrapper: ClientInterceptor, user: string, agent: string): Client {
   return {
-    as: (nextUser, nextAgent) => wrappedClient(inner.as(nextUser, nextAgent), wrapper, nextUser, nextAgent),
-    resource: <T extends KubeObject>(ref: ResourceRef) => new WrappedResource<T>(inner.resource<T>(ref), wrapper, { ref, user, agent }),
+    as: (nextUser, nextAgent) => interceptClient(inner.as(nextUser, nextAgent), wrapper, nextUser, nextAgent),
+    resource: <T extends KubeObject>(ref: ResourceRef) => new InterceptedResourceClient<T>(inner.resource<T>(ref), wrapper, { ref, user, agent }),
   };
 }
 
-const write = (verb: string, namespace: string, body: KubeObject, subresource?: string): ClientCall => ({
+const describeWrite = (verb: string, namespace: string, body: KubeObject, subresource?: string): ClientCall => ({
   verb,
   namespace,
   name: body.metadata.name,
@@ -48,35 +48,35 @@ const write = (verb: string, namespace: string, body: KubeObject, subresource?: 
 });
 
 /** A class, because a cluster makes hundreds of these when it starts. */
-class WrappedResource<T extends KubeObject> implements ResourceClient<T> {
+class InterceptedResourceClient<T extends KubeObject> implements ResourceClient<T> {
   constructor(
     private readonly inner: ResourceClient<T>,
-    private readonly wrapper: Wrapper,
-    private readonly asker: ClientScope,
+    private readonly wrapper: ClientInterceptor,
+    private readonly scope: ClientScope,
   ) {}
 
-  private ask<R>(call: ClientCall, run: CallRunner<R>): Promise<R> {
-    return this.wrapper.isIdle ? run() : this.wrapper.around(this.asker, call, run);
+  private invoke<R>(call: ClientCall, run: CallRunner<R>): Promise<R> {
+    return this.wrapper.isIdle ? run() : this.wrapper.intercept(this.scope, call, run);
   }
 
   get(namespace: string, name: string): Promise<T> {
-    return this.ask({ verb: "get", namespace, name }, () => this.inner.get(namespace, name));
+    return this.invoke({ verb: "get", namespace, name }, () => this.inner.get(namespace, name));
   }
 
   list(...args: Parameters<ResourceClient<T>["list"]>): ReturnType<ResourceClient<T>["list"]> {
-    return this.ask({ verb: "list", namespace: args[0] }, () => this.inner.list(...args));
+    return this.invoke({ verb: "list", namespace: args[0] }, () => this.inner.list(...args));
   }
 
   create(...args: Parameters<ResourceClient<T>["create"]>): Promise<T> {
-    return this.ask(write("create", args[0], args[1]), (more) => this.inner.create(args[0], args[1], { ...args[2], ...more }));
+    return this.invoke(describeWrite("create", args[0], args[1]), (more) => this.inner.create(args[0], args[1], { ...args[2], ...more }));
   }
 
   update(...args: Parameters<ResourceClient<T>["update"]>): Promise<T> {
-    return this.ask(write("update", args[0], args[1]), (more) => this.inner.update(args[0], args[1], { ...args[2], ...more }));
+    return this.invoke(describeWrite("update", args[0], args[1]), (more) => this.inner.update(args[0], args[1], { ...args[2], ...more }));
   }
 
   updateStatus(...args: Parameters<ResourceClient<T>["updateStatus"]>): Promise<T> {
-    return this.ask(write("update", args[0], args[1], "status"), (more) => this.inner.updateStatus(args[0], args[1], { ...args[2], ...more }));
+    return this.invoke(describeWrite("update", args[0], args[1], "status"), (more) => this.inner.updateStatus(args[0], args[1], { ...args[2], ...more }));
   }
 
   modify(...[namespace, name, change, options]: Parameters<ResourceClient<T>["modify"]>): Promise<T> {
@@ -88,30 +88,30 @@ class WrappedResource<T extends KubeObject> implements ResourceClient<T> {
       return next;
     };
     const call = { verb: "update", namespace, name, subresource: options?.subresource, written: () => written };
-    return this.wrapper.around(this.asker, call, (more) => this.inner.modify(namespace, name, changed, { ...options, ...more }));
+    return this.wrapper.intercept(this.scope, call, (more) => this.inner.modify(namespace, name, changed, { ...options, ...more }));
   }
 
   patch(...args: Parameters<ResourceClient<T>["patch"]>): Promise<T> {
     const [namespace, name, type, body, options] = args;
     const call = { verb: "patch", namespace, name, subresource: options?.subresource, body };
-    return this.ask(call, (more) => this.inner.patch(namespace, name, type, body, { ...options, ...more }));
+    return this.invoke(call, (more) => this.inner.patch(namespace, name, type, body, { ...options, ...more }));
   }
 
   delete(...args: Parameters<ResourceClient<T>["delete"]>): Promise<void> {
-    return this.ask({ verb: "delete", namespace: args[0], name: args[1] }, (more) => this.inner.delete(args[0], args[1], { ...args[2], ...more }));
+    return this.invoke({ verb: "delete", namespace: args[0], name: args[1] }, (more) => this.inner.delete(args[0], args[1], { ...args[2], ...more }));
   }
 
   getScale(namespace: string, name: string): Promise<KubeObject> {
-    return this.ask({ verb: "get", namespace, name, subresource: "scale" }, () => this.inner.getScale(namespace, name));
+    return this.invoke({ verb: "get", namespace, name, subresource: "scale" }, () => this.inner.getScale(namespace, name));
   }
 
   updateScale(...args: Parameters<ResourceClient<T>["updateScale"]>): Promise<KubeObject> {
-    return this.ask(write("update", args[0], args[1], "scale"), (more) => this.inner.updateScale(args[0], args[1], { ...args[2], ...more }));
+    return this.invoke(describeWrite("update", args[0], args[1], "scale"), (more) => this.inner.updateScale(args[0], args[1], { ...args[2], ...more }));
   }
 
   createSubresource(...args: Parameters<ResourceClient<T>["createSubresource"]>): Promise<KubeObject> {
     const [namespace, name, subresource, body, options] = args;
     const call = { verb: "create", namespace, name, subresource, body };
-    return this.ask(call, (more) => this.inner.createSubresource(namespace, name, subresource, body, { ...options, ...more }));
+    return this.invoke(call, (more) => this.inner.createSubresource(namespace, name, subresource, body, { ...options, ...more }));
   }
 }

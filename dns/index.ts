@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Informers } from "../client/client.js";
-import type { Clock, Log } from "../controllers/runtime/types.js";
+import type { Clock, Logger } from "../controllers/runtime/types.js";
 import type { GrpcTls } from "../grpc/server.js";
 import { decodeText } from "../kinds/text.js";
 import { DEFAULT_COREFILE, defaultCorefile, forwardBlock } from "./corefile/default.js";
@@ -43,7 +43,7 @@ interface DnsOptions {
   readonly host: string;
   /** 0: any port that is free on UDP and TCP. False: no sockets, as for a responder that only pods in this process ask. */
   readonly port: number | false;
-  readonly log: Log;
+  readonly log: Logger;
   /** Receives the lines that the Corefile asks for (`log`); by default they go to the log. */
   readonly print?: Print;
   /** Random numbers from 0 up to 1, for the order of addresses. */
@@ -141,7 +141,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
 const isClosed = ({ outside, corefile }: DnsOptions): boolean => outside === false && corefile === undefined;
 
 const intoLog =
-  (log: Log): Print =>
+  (log: Logger): Print =>
   (level, line) =>
     log[level === "warning" ? "warn" : level]({}, line);
 

@@ -1,4 +1,4 @@
-import { Histogram, labelText, type MetricFamily, type MetricLabels, type MetricSample, textOf } from "../kinds/prometheus.js";
+import { Histogram, labelText, type MetricFamily, type MetricLabels, type MetricSample, formatMetrics } from "../kinds/prometheus.js";
 import { typeNumber } from "./wire/types.js";
 
 export interface SeriesLabels {
@@ -141,6 +141,6 @@ export function createMetrics(): Metrics {
     gauge: (name, help, labels) => own(name, () => gauges(name, help)).get(labels),
     forget: (name) => void families.delete(name),
     times: (name, help, labels) => own(name, () => histograms(name, help, TIMES)).get(labels),
-    text: () => textOf([...families.values()]),
+    text: () => formatMetrics([...families.values()]),
   };
 }

@@ -1,4 +1,4 @@
-import type { Clock, Log } from "../controllers/runtime/types.js";
+import type { Clock, Logger } from "../controllers/runtime/types.js";
 import type { CorefileDirective, ServerBlock } from "./corefile/directive.js";
 import type { Metrics } from "./metrics.js";
 import type { PodsMode } from "./plugins/kubernetes/answer.js";
@@ -54,7 +54,7 @@ export interface SetupContext {
   readonly clock: Clock;
   /** Random numbers from 0 up to 1. */
   readonly random: () => number;
-  readonly log: Log;
+  readonly log: Logger;
   /** Receives the lines that the Corefile asks for (`log`), at any log level. */
   readonly print: Print;
   readonly metrics: Metrics;

@@ -4,5 +4,5 @@ import { load } from "./load.js";
 
 if (isNodeTooOld(process.versions.node)) throw new Error(unsupportedNodeMessage(process.versions.node));
 
-export const { ApiError, AUTHORIZATION_MODES, ENVIRONMENTS, IMAGES, manualClock, PACES, startCluster, startClusterInThread, systemClock, WaitError } =
+export const { ApiError, AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, IMAGES, manualClock, PACES, startCluster, startClusterInThread, systemClock, WaitError } =
   load().library();

@@ -19,17 +19,17 @@ export const duplicateKey = (): EtcdError => invalid("etcdserver: duplicate key 
 export const tooManyOperations = (): EtcdError => invalid("etcdserver: too many operations in txn request");
 export const leaseNotFound = (): EtcdError => new EtcdError(status.NOT_FOUND, "etcdserver: requested lease not found");
 export const compacted = (): EtcdError => new EtcdError(status.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted");
-const future = (): EtcdError => new EtcdError(status.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision");
+const futureRevision = (): EtcdError => new EtcdError(status.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision");
 
 /** An error that etcd does not have, because it accepts any bytes. */
-export const notText = (): EtcdError => invalid("mockube: a key must be text in UTF-8");
-export const notAnObject = (key: string, why: string): EtcdError => invalid(`mockube: ${key} cannot hold this value: ${why}`);
-export const noLeases = (): EtcdError =>
+export const invalidUtf8Key = (): EtcdError => invalid("mockube: a key must be text in UTF-8");
+export const invalidValue = (key: string, why: string): EtcdError => invalid(`mockube: ${key} cannot hold this value: ${why}`);
+export const leasesUnsupported = (): EtcdError =>
   new EtcdError(status.UNIMPLEMENTED, "mockube: ignore_value and ignore_lease are of use with leases, which are not here");
 
 export function asEtcdError(error: unknown): EtcdError {
   if (error instanceof EtcdError) return error;
   if (error instanceof CompactedError) return compacted();
-  if (error instanceof FutureRevisionError) return future();
+  if (error instanceof FutureRevisionError) return futureRevision();
   return new EtcdError(status.UNKNOWN, error instanceof Error ? error.message : String(error));
 }

@@ -9,17 +9,17 @@ export const MEMBER = { clusterId: 0xcdf818194e3a8c32n, memberId: 0x8e9e05c52164
 /** The version of etcd whose API this is. */
 export const ETCD_VERSION = "3.6.8";
 
-export const headerAt = (revision: number): ResponseHeader =>
+export const responseHeader = (revision: number): ResponseHeader =>
   create(ResponseHeaderSchema, { clusterId: MEMBER.clusterId, memberId: MEMBER.memberId, revision: BigInt(revision), raftTerm: MEMBER.term });
 
 /** The version of a key. The store does not count changes, so it is 1 for a new key and 2 for a changed one. */
-export const versionOf = ({ created, revision }: KeyValue): bigint => (created === revision ? 1n : 2n);
+export const keyVersion = ({ created, revision }: KeyValue): bigint => (created === revision ? 1n : 2n);
 
-export const keyValue = (entry: KeyValue, contents?: ValueCodec): KeyValueMessage =>
+export const toKeyValueMessage = (entry: KeyValue, contents?: ValueCodec): KeyValueMessage =>
   create(KeyValueSchema, {
     key: Buffer.from(entry.key),
     createRevision: BigInt(entry.created),
     modRevision: BigInt(entry.revision),
-    version: versionOf(entry),
-    value: contents?.shown(entry) ?? new Uint8Array(),
+    version: keyVersion(entry),
+    value: contents?.toEtcdValue(entry) ?? new Uint8Array(),
   });

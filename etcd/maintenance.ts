@@ -2,18 +2,18 @@ import { once } from "node:events";
 import { Cluster, Maintenance } from "../grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import { type GrpcHandler, type GrpcService, implement } from "../grpc/service.js";
 import { asEtcdError } from "./errors.js";
-import { ETCD_VERSION, headerAt, MEMBER } from "./header.js";
+import { ETCD_VERSION, responseHeader, MEMBER } from "./header.js";
 import { unary } from "./kv.js";
-import { checksumOf, STORAGE_VERSION, writeSnapshot } from "./snapshot.js";
+import { snapshotChecksum, STORAGE_VERSION, writeSnapshot } from "./snapshot.js";
 import type { EtcdOptions } from "./types.js";
 
 /** Source: etcdserver/api/v3rpc/maintenance.go snapshotSendBufferSize. */
-const PIECE = 32 * 1024;
+const SNAPSHOT_CHUNK_BYTES = 32 * 1024;
 /** The largest size of an etcd. Source: server/storage/quota.go DefaultQuotaBytes. */
-const QUOTA = 2n * 1024n ** 3n;
+const QUOTA_BYTES = 2n * 1024n ** 3n;
 
-export function maintain({ store, contents, size }: EtcdOptions): GrpcService {
-  const header = () => headerAt(store.revision);
+export function createMaintenanceService({ store, contents, size }: EtcdOptions): GrpcService {
+  const header = () => responseHeader(store.revision);
   const snapshot: GrpcHandler<typeof Maintenance.method.snapshot> = async (call) => {
     try {
       const file = writeSnapshot(store, contents);
@@ -22,8 +22,8 @@ export function maintain({ store, contents, size }: EtcdOptions): GrpcService {
         const piece = { header: said, blob, remainingBytes: BigInt(left), version: STORAGE_VERSION };
         if (!call.write(piece) && !call.cancelled) await Promise.race([once(call, "drain"), once(call, "cancelled")]);
       };
-      for (let at = 0; at < file.length && !call.cancelled; at += PIECE) await send(file.subarray(at, at + PIECE), Math.max(file.length - at - PIECE, 0));
-      await send(checksumOf(file), 0);
+      for (let at = 0; at < file.length && !call.cancelled; at += SNAPSHOT_CHUNK_BYTES) await send(file.subarray(at, at + SNAPSHOT_CHUNK_BYTES), Math.max(file.length - at - SNAPSHOT_CHUNK_BYTES, 0));
+      await send(snapshotChecksum(file), 0);
       call.end();
     } catch (error) {
       if (!call.cancelled) call.emit("error", asEtcdError(error));
@@ -45,17 +45,17 @@ export function maintain({ store, contents, size }: EtcdOptions): GrpcService {
         raftAppliedIndex: index,
         raftTerm: MEMBER.term,
         storageVersion: STORAGE_VERSION,
-        dbSizeQuota: QUOTA,
+        dbSizeQuota: QUOTA_BYTES,
       };
     }),
     snapshot,
   });
 }
 
-export const members = ({ store, url }: EtcdOptions): GrpcService =>
+export const createClusterService = ({ store, url }: EtcdOptions): GrpcService =>
   implement(Cluster, {
     memberList: unary(() => {
       const member = { ID: MEMBER.memberId, name: MEMBER.name, peerURLs: ["http://localhost:2380"], clientURLs: [url()] };
-      return { header: headerAt(store.revision), members: [member] };
+      return { header: responseHeader(store.revision), members: [member] };
     }),
   });

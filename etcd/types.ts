@@ -1,13 +1,13 @@
-import type { Encoded, KeyValue, Store } from "../storage/store.js";
+import type { EncodedValue, KeyValue, Store } from "../storage/store.js";
 
 /** Converts the values of a store for clients of etcd, because the store does not know their format. */
 export interface ValueCodec {
   /** The value of a key. */
-  shown(entry: KeyValue): Buffer;
+  toEtcdValue(entry: KeyValue): Buffer;
   /** Reads the value that a client writes. Throws an EtcdError if the key cannot have it. */
-  taken(key: string, value: Buffer): Promise<(revision: number) => Encoded>;
+  fromEtcdValue(key: string, value: Buffer): Promise<(revision: number) => EncodedValue>;
   /** What watchers see of a deleted entry. */
-  gone(entry: KeyValue, revision: number): Encoded;
+  tombstone(entry: KeyValue, revision: number): EncodedValue;
 }
 
 export interface EtcdOptions {

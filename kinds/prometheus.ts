@@ -72,7 +72,7 @@ function linesOf(name: string, { labels = {}, value, time }: MetricSample): stri
 }
 
 /** Metric families sorted by name; those without samples are left out. */
-export const textOf = (families: readonly MetricFamily[]): string =>
+export const formatMetrics = (families: readonly MetricFamily[]): string =>
   families
     .filter(({ samples }) => samples.length > 0)
     .sort((a, b) => (a.name < b.name ? -1 : 1))

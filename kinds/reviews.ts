@@ -16,7 +16,7 @@ export const kindText = (apiVersion: string, kind: string): string => `${apiVers
 const HEADER = 'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
 /** Why an answer is not a review of this version, with Go's message. Source: the decoder of a webhook.ClientManager. */
-export function reviewFault(answer: unknown, group: string, review: string, version: ReviewVersion): string | undefined {
+export function validateReviewType(answer: unknown, group: string, review: string, version: ReviewVersion): string | undefined {
   if (!isObject(answer)) return `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonKind(answer)} into Go value of type ${HEADER}`;
   const { kind = "", apiVersion = "" } = answer as { kind?: string; apiVersion?: string };
   const isReview = kind === "" || kind === review;

@@ -1,11 +1,11 @@
 /** Finds ConfigMaps and Secrets that a pod needs for its volumes and environments, and that do not exist. Pure. */
-import type { As, Pod } from "../controllers/runtime/api.js";
+import type { WithObjectMeta, Pod } from "../controllers/runtime/api.js";
 import type * as core from "../kinds/schema/api/core.v1.js";
 import type { ContainerSpec } from "./runtimemanager/runtime.js";
-import { findFallibleVolumes, ROOT_CA, type VolumeFault } from "./volumemanager/volumes.js";
+import { findFallibleVolumes, ROOT_CA, type VolumeFailure } from "./volumemanager/volumes.js";
 
 /** A ConfigMap or a Secret. Only ConfigMaps have `binaryData`. */
-export type ConfigObject = As<core.ConfigMap>;
+export type ConfigObject = WithObjectMeta<core.ConfigMap>;
 export type ConfigKind = "ConfigMap" | "Secret";
 /** Finds an object in the pod's namespace. */
 export type Lookup = (kind: ConfigKind, name: string) => ConfigObject | undefined;
@@ -14,7 +14,7 @@ const WORD = { ConfigMap: "configmap", Secret: "secret" } as const;
 const hasKey = (object: ConfigObject, key: string): boolean => object.data?.[key] !== undefined || object.binaryData?.[key] !== undefined;
 
 /** Why a `resourceFieldRef` names no container of the pod. Source: pkg/api/v1/resource/helpers.go findContainerInPod. */
-const containerFault = ({ spec }: Pod, name: string | undefined): string | undefined => {
+const validateContainerName = ({ spec }: Pod, name: string | undefined): string | undefined => {
   const known = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
   return !name || known.some((c) => c.name === name) ? undefined : `container ${name} not found`;
 };
@@ -23,7 +23,7 @@ const containerFault = ({ spec }: Pod, name: string | undefined): string | undef
  * Why a container cannot be created: its environment needs an object or a key that does not exist. Source: kubelet_pods.go GenerateRunContainerOptions,
  * makeEnvironmentVariables.
  */
-export function environmentFault(pod: Pod, container: ContainerSpec, lookup: Lookup): string | undefined {
+export function validateEnvironment(pod: Pod, container: ContainerSpec, lookup: Lookup): string | undefined {
   const { env = [], envFrom = [] } = container;
   const whole = (kind: ConfigKind, ref: core.ConfigMapEnvSource | core.SecretEnvSource | undefined): string | undefined =>
     ref && !ref.optional && !lookup(kind, ref.name ?? "") ? `${WORD[kind]} "${ref.name}" not found` : undefined;
@@ -41,15 +41,15 @@ export function environmentFault(pod: Pod, container: ContainerSpec, lookup: Loo
     const fault =
       keyed("ConfigMap", valueFrom?.configMapKeyRef) ??
       keyed("Secret", valueFrom?.secretKeyRef) ??
-      containerFault(pod, valueFrom?.resourceFieldRef?.containerName);
+      validateContainerName(pod, valueFrom?.resourceFieldRef?.containerName);
     if (fault !== undefined) return fault;
   }
   return undefined;
 }
 
 /** Volumes that cannot be set up, in the pod's order. Sources: pkg/volume/{configmap,secret,downwardapi,projected} SetUpAt, MakePayload, CollectData. */
-export function volumeFaults(pod: Pod, lookup: Lookup): VolumeFault[] {
-  const faultOf = (kind: ConfigKind, source: (core.ConfigMapVolumeSource & core.SecretVolumeSource) | undefined): string | undefined => {
+export function findVolumeFailures(pod: Pod, lookup: Lookup): VolumeFailure[] {
+  const validateSource = (kind: ConfigKind, source: (core.ConfigMapVolumeSource & core.SecretVolumeSource) | undefined): string | undefined => {
     if (!source || (kind === "ConfigMap" && source.name === ROOT_CA)) return undefined;
     const object = lookup(kind, source.name ?? source.secretName ?? "");
     if (!object) return source.optional ? undefined : `${WORD[kind]} "${source.name ?? source.secretName}" not found`;
@@ -57,15 +57,15 @@ export function volumeFaults(pod: Pod, lookup: Lookup): VolumeFault[] {
     if (!missing || source.optional) return undefined;
     return kind === "ConfigMap" ? `configmap references non-existent config key: ${missing.key}` : `references non-existent secret key: ${missing.key}`;
   };
-  const faultsOf = ({ configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume): string[] =>
+  const validateProjection = ({ configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume): string[] =>
     [
-      faultOf("ConfigMap", configMap),
-      faultOf("Secret", secret),
-      ...(downwardAPI?.items ?? []).map((file) => containerFault(pod, file.resourceFieldRef?.containerName)),
+      validateSource("ConfigMap", configMap),
+      validateSource("Secret", secret),
+      ...(downwardAPI?.items ?? []).map((file) => validateContainerName(pod, file.resourceFieldRef?.containerName)),
     ].filter((fault) => fault !== undefined);
   return findFallibleVolumes(pod).flatMap((v) => {
     // utilerrors.NewAggregate names each fault once, and puts several in brackets.
-    const faults = [...new Set([v, ...(v.projected?.sources ?? [])].flatMap(faultsOf))];
+    const faults = [...new Set([v, ...(v.projected?.sources ?? [])].flatMap(validateProjection))];
     return faults.length === 0 ? [] : [{ volume: v.name, message: faults.length === 1 ? faults[0] : `[${faults.join(", ")}]` }];
   });
 }

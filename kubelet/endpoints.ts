@@ -1,14 +1,14 @@
 /** The informers for Services and their endpoints. */
 import type { Informer, Informers } from "../client/client.js";
-import type { As } from "../controllers/runtime/api.js";
+import type { WithObjectMeta } from "../controllers/runtime/api.js";
 import type { KubeObject } from "../kinds/object.js";
 import type * as core from "../kinds/schema/api/core.v1.js";
 import type { EndpointSlice } from "../kinds/schema/api/discovery.v1.js";
 
-export type StoredService = As<core.Service>;
+export type StoredService = WithObjectMeta<core.Service>;
 
 export const servicesIn = (informers: Informers): Informer<StoredService> => informers.informer({ group: "", version: "v1", resource: "services" });
-export const slicesIn = (informers: Informers): Informer<As<EndpointSlice>> =>
+export const slicesIn = (informers: Informers): Informer<WithObjectMeta<EndpointSlice>> =>
   informers.informer({ group: "discovery.k8s.io", version: "v1", resource: "endpointslices" });
 
 /** kube-proxy ignores Services with the first label and EndpointSlices with the second. Source: cmd/kube-proxy/app/server.go Run. */
@@ -17,12 +17,12 @@ const isLabelled = ({ metadata: { labels = {} } }: Pick<KubeObject, "metadata">,
 export const isProxied = (service: Pick<KubeObject, "metadata">): boolean => !isLabelled(service, PROXY_NAME);
 
 /** The service of a slice, as `namespace/name`. */
-export const serviceOf = ({ metadata }: As<EndpointSlice>): string => `${metadata.namespace}/${metadata.labels?.["kubernetes.io/service-name"]}`;
+export const serviceOf = ({ metadata }: WithObjectMeta<EndpointSlice>): string => `${metadata.namespace}/${metadata.labels?.["kubernetes.io/service-name"]}`;
 
 const BY_SERVICE = "proxy/service";
 
 /** Returns a function that finds the slices which kube-proxy uses for a service. */
-export function slicesByService(informers: Informers): (service: StoredService) => readonly As<EndpointSlice>[] {
+export function slicesByService(informers: Informers): (service: StoredService) => readonly WithObjectMeta<EndpointSlice>[] {
   const slices = slicesIn(informers);
   slices.addIndex(BY_SERVICE, (slice) => (isLabelled(slice, HEADLESS) ? [] : [serviceOf(slice)]));
   return ({ metadata }) => slices.byIndex(BY_SERVICE, `${metadata.namespace}/${metadata.name}`);

@@ -26,7 +26,7 @@ export interface ImageRequest {
 }
 
 /** Why a container waits for its image, and until when. */
-interface ImageFault {
+interface ImagePullFailure {
   /** The reason in the container's waiting state. */
   readonly reason: string;
   readonly pull: NonNullable<ContainerRuntime["pull"]>;
@@ -34,7 +34,7 @@ interface ImageFault {
 
 export interface ImageManager {
   /** Pulls an image where the pull policy asks for it. Source: EnsureImageExists. */
-  ensureImageExists(request: ImageRequest): { readonly events: PodEvent[]; readonly fault?: ImageFault };
+  ensureImageExists(request: ImageRequest): { readonly events: PodEvent[]; readonly fault?: ImagePullFailure };
   /** Notes that the node has the image of a container that runs since before a restart. */
   adopt(node: string, image: string): void;
   /** Image pull secrets of the pod that do not exist. */

@@ -9,7 +9,7 @@ import { createAllocations } from "./allocation/index.js";
 import { createResizing } from "./allocation/resizing.js";
 import type { Behaviour } from "./behaviour.js";
 import type { ConfigKind, ConfigObject, Lookup } from "./config.js";
-import { claimFault } from "./devices/preparing.js";
+import { validateResourceClaims } from "./devices/preparing.js";
 import type { PodEvent } from "./events.js";
 import { createImageManager } from "./imagemanager.js";
 import { ConfigHistory } from "./inside/confighistory.js";
@@ -141,7 +141,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
       return node && !isStopped(node) ? node : undefined;
     },
     client: (node) => clients.of(node).pods,
-    devices: { faultOf: (pod) => claimFault(pod, (name) => deviceClaims.get(pod.metadata.namespace ?? "", name)) },
+    devices: { faultOf: (pod) => validateResourceClaims(pod, (name) => deviceClaims.get(pod.metadata.namespace ?? "", name)) },
     ...{ pace, shortestStopMs, behaviourOn, tell, evicts, images, volumes, runtimes, statuses, allocations, resizing },
   });
   return { clients, history, images, runtimes, volumes, allocations, resizing, workers, retryResizes };

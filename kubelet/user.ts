@@ -6,7 +6,7 @@ import type { ContainerSpec } from "./runtimemanager/runtime.js";
  * Why `runAsNonRoot` forbids the container to start; undefined when it may. `user`: the user of its image, if known. Source:
  * kuberuntime/security_context_others.go verifyRunAsNonRoot.
  */
-export function rootFault(pod: Pod, container: ContainerSpec, user: number | string | undefined): string | undefined {
+export function verifyRunAsNonRoot(pod: Pod, container: ContainerSpec, user: number | string | undefined): string | undefined {
   const { runAsNonRoot, runAsUser } = { ...pod.spec?.securityContext, ...container.securityContext };
   if (!runAsNonRoot) return undefined;
   const { name, namespace, uid } = pod.metadata;

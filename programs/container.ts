@@ -201,7 +201,7 @@ export interface RunningContainer {
  * until a client looks into the container or connects to it, so it is started only then; this includes a `sleep` of ten minutes or more. `acts`: it must run at
  * once.
  */
-export type Nature = "none" | "waits" | "acts";
+export type ProgramActivity = "none" | "waits" | "acts";
 
 export interface WriteRestriction {
   /** The image's own when absent. */
@@ -226,7 +226,7 @@ export interface Where {
 }
 
 export interface Containers {
-  natureOf(image: string, command: readonly string[] | undefined, args: readonly string[] | undefined, where?: Where): Nature;
+  classifyCommand(image: string, command: readonly string[] | undefined, args: readonly string[] | undefined, where?: Where): ProgramActivity;
   /** Whether the image is for a program of the user's. */
   isOwn(image: string): boolean;
   /** The ports on which the servers of an image listen, where mockube has these servers. */

@@ -68,7 +68,7 @@ export function createContainers({
   const machine = laptop && laptopImage(laptop);
   const imageOf = (name: string): Image => machine ?? own?.(name) ?? ourImageOf(name);
   return {
-    natureOf(name, command, args, { isExecuted, mounts, places, restriction, foreign } = {}) {
+    classifyCommand(name, command, args, { isExecuted, mounts, places, restriction, foreign } = {}) {
       const image = imageOf(name);
       const nature = readNature(image, command, args, mounts && ((path) => textIn(mounts(), path)), foreign);
       const { settings, main } = image;

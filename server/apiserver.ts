@@ -10,24 +10,24 @@ import type { Authenticator } from "./auth/authenticator.js";
 import { ALWAYS_ALLOW, withPrivileged } from "./auth/authorizer.js";
 import { ensurePolicy } from "./auth/rbac/bootstrap.js";
 import { rbacAuthorizer } from "./auth/rbac/index.js";
-import type { Granting, ServiceAccountTokens } from "./auth/serviceaccounts/index.js";
+import type { TokenIssuer, ServiceAccountTokens } from "./auth/serviceaccounts/index.js";
 import { ensureAPIServices, registerCustomKinds } from "./bootstrap/apiservices.js";
 import { ensureFlowControl } from "./bootstrap/flowcontrol.js";
 import { ensureLegacyTokenTracking } from "./bootstrap/legacytokens.js";
-import type { AdmissionCounts } from "./counts/admission.js";
-import { ServerCounts } from "./counts/index.js";
+import type { AdmissionMetrics } from "./counts/admission.js";
+import { ServerMetrics } from "./counts/index.js";
 import { serveDefinitions } from "./definitions.js";
 import { FlowControl } from "./flowcontrol/index.js";
 import { ReplicaPool } from "./replica/index.js";
 import { type AppOptions, createApp } from "./http/app.js";
-import { createGuest } from "./http/entrance.js";
+import { createAttachedServer } from "./http/entrance.js";
 import { type NonResourceOptions, nonResourceHandler } from "./http/nonresource.js";
 import type { UsageSource } from "./resourcemetrics/measured.js";
 import { serveMetrics } from "./resourcemetrics/serving.js";
-import { chainOf, pluginsWith } from "./pipeline/admission/chain.js";
+import { createAdmissionChain, allOrderedPlugins } from "./pipeline/admission/chain.js";
 import { mutatingPolicies } from "./pipeline/admission/policies/mutating.js";
 import { validatingPolicies } from "./pipeline/admission/policies/validating.js";
-import { type AdmissionSettings, pluginsIn, selectPlugins } from "./pipeline/admission/switches.js";
+import { type AdmissionSettings, pluginsForRelease, selectPlugins } from "./pipeline/admission/switches.js";
 import { mutatingWebhooks } from "./pipeline/admission/webhooks/mutating.js";
 import { validatingWebhooks } from "./pipeline/admission/webhooks/validating.js";
 import { type ExpiryClock, startEventExpiry } from "./pipeline/expiry.js";
@@ -35,9 +35,9 @@ import { type PodLimit, podLimitCheck } from "./pipeline/pod-limit.js";
 import { resourceHooks } from "./pipeline/resources/index.js";
 import type { ServiceRanges } from "./pipeline/resources/services.js";
 import type { Services } from "./pipeline/types.js";
-import { conversionBy } from "./webhooks/conversion.js";
+import { createWebhookConverter } from "./webhooks/conversion.js";
 import { createWebhookClient, type WebhookClient } from "./webhooks/post.js";
-import { findServices, type ServiceRouting } from "./webhooks/services.js";
+import { createServiceResolver, type ServiceRouting } from "./webhooks/services.js";
 
 interface ApiServerOptions {
   readonly store: Store;
@@ -52,7 +52,7 @@ interface ApiServerOptions {
   uid(): string;
   readonly authenticator: Authenticator;
   /** Makes tokens for service accounts; without it, requests for tokens are refused. */
-  readonly tokens?: Granting & Partial<ServiceAccountTokens>;
+  readonly tokens?: TokenIssuer & Partial<ServiceAccountTokens>;
   /** Default: the newest. */
   readonly kubernetesVersion?: KubernetesVersion;
   readonly authorization?: "RBAC" | "AlwaysAllow";
@@ -72,7 +72,7 @@ interface ApiServerOptions {
   /** Calls the webhooks; default: this server does. */
   readonly webhookClient?: WebhookClient;
   /** Counts the calls of admission plugins; default: for /metrics. */
-  readonly admissionCounts?: Pick<AdmissionCounts, "begins" | "ended" | "webhook">;
+  readonly admissionCounts?: Pick<AdmissionMetrics, "begins" | "ended" | "webhook">;
   /** The script of threads that serve long requests, so that other requests need not wait (server/replica); absent: there are none. */
   readonly replica?: string;
   /** The client certificate with which this server may act for its users at aggregated servers. */
@@ -95,7 +95,7 @@ export interface ApiServer {
   /** The HTTP server, which can listen on a port or be called directly. */
   http(options: HttpOptions): ReturnType<typeof createApp>;
   /** The same for connections that another server accepts. */
-  guest(options: HttpOptions): ReturnType<typeof createGuest>;
+  guest(options: HttpOptions): ReturnType<typeof createAttachedServer>;
   /**
    * Creates the objects of a new cluster, and begins the server's background work: Events expire, custom kinds are registered. `made`: another server has
    * created the objects already.
@@ -107,18 +107,18 @@ export interface ApiServer {
 
 export function createApiServer(options: ApiServerOptions): ApiServer {
   const { store, clock, authenticator, controllers = true, onError = () => {} } = options;
-  const webhooks = options.webhookClient ?? createWebhookClient(findServices(store, options.webhooks), options.webhooks?.isClosed);
+  const webhooks = options.webhookClient ?? createWebhookClient(createServiceResolver(store, options.webhooks), options.webhooks?.isClosed);
   const kinds = new KindCatalogue(undefined, releaseOf(options.kubernetesVersion));
-  const counts = new ServerCounts(kinds, store);
+  const counts = new ServerMetrics(kinds, store);
   const admissionCounts = options.admissionCounts ?? counts.admission;
-  const asking = { client: webhooks, uid: options.uid, counts: admissionCounts };
-  const configured = [mutatingPolicies(store), mutatingWebhooks(store, asking), validatingPolicies(store), validatingWebhooks(store, asking)];
+  const webhookCaller = { client: webhooks, uid: options.uid, counts: admissionCounts };
+  const configured = [mutatingPolicies(store), mutatingWebhooks(store, webhookCaller), validatingPolicies(store), validatingWebhooks(store, webhookCaller)];
   const services: Services = {
     store,
     late: options.late,
     checkCapacity: options.podLimit && podLimitCheck(store, options.podLimit),
     kinds,
-    admission: chainOf(selectPlugins(pluginsIn(kinds.release, pluginsWith(configured, options.admission)), options.admission), admissionCounts),
+    admission: createAdmissionChain(selectPlugins(pluginsForRelease(kinds.release, allOrderedPlugins(configured, options.admission)), options.admission), admissionCounts),
     resources: resourceHooks({ ranges: options.ranges, controllers, tokens: options.tokens, usage: options.usage }),
     authorizer: withPrivileged(options.authorization === "AlwaysAllow" ? ALWAYS_ALLOW : rbacAuthorizer(store)),
     authenticateToken: (token, audiences) => authenticator.token(token, audiences),
@@ -130,31 +130,31 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     },
   };
   const { kubernetesVersion, authorization, ranges, admission, tokens } = options;
-  const known = tokens && { audiences: tokens.audiences };
+  const tokenSettings = tokens && { audiences: tokens.audiences };
   const replicas = options.replica
     ? new ReplicaPool({
         ...{ services, webhooks, tokens, admission: counts.admission, script: options.replica },
-        settings: { kubernetesVersion, authorization, ranges, admission, controllers, tokens: known },
+        settings: { kubernetesVersion, authorization, ranges, admission, controllers, tokens: tokenSettings },
       })
     : undefined;
   const aggregator = new Aggregator({ store, reach: options.webhooks, identity: options.frontProxy, own: options.usage && METRICS_API });
-  const definitions = serveDefinitions(store, services.kinds, (webhook) => conversionBy(webhooks, webhook, options.uid));
+  const definitions = serveDefinitions(store, services.kinds, (webhook) => createWebhookConverter(webhooks, webhook, options.uid));
   const metrics = options.usage && serveMetrics(store, services.kinds, aggregator);
-  const counted = counts.authenticating(authenticator);
+  const instrumentedAuthenticator = counts.authenticating(authenticator);
   let expiry: { stop(): void } | undefined;
   let registration: ReturnType<typeof registerCustomKinds> | undefined;
-  const appOptions = ({ clock: wire, pods, audit, faults, tls, onInternalError, ...rest }: HttpOptions): AppOptions => {
-    const flows = new FlowControl(store, wire);
+  const appOptions = ({ clock: streamClock, pods, audit, faults, tls, onInternalError, ...rest }: HttpOptions): AppOptions => {
+    const flows = new FlowControl(store, streamClock);
     const openId = (socket?: Socket) => options.tokens?.documents?.(rest.address(socket));
     const nonResource = nonResourceHandler({ services, aggregator, flows, openId, counts, ...rest });
-    return { services, authenticator: counted, aggregator, flows, counts, clock: wire, pods, audit, faults, tls, onInternalError, nonResource, replicas };
+    return { services, authenticator: instrumentedAuthenticator, aggregator, flows, counts, clock: streamClock, pods, audit, faults, tls, onInternalError, nonResource, replicas };
   };
   return {
     services,
     authenticator,
     aggregator,
     http: (http) => createApp(appOptions(http)),
-    guest: (http) => createGuest(appOptions(http)),
+    guest: (http) => createAttachedServer(appOptions(http)),
     async start(made) {
       expiry = startEventExpiry(services, {
         clock: options.eventClock ?? clock,

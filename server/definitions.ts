@@ -7,7 +7,7 @@ import { type Conversion, type Kind, storagePrefix } from "../kinds/kind.js";
 import type { KubeObject } from "../kinds/object.js";
 import type { CustomResourceConversion, CustomResourceDefinition, WebhookConversion } from "../kinds/schema/api/apiextensions.v1.js";
 import type { KeyValue, Store, Watcher } from "../storage/store.js";
-import { objectOf } from "./pipeline/objects.js";
+import { decodeEntry } from "./pipeline/objects.js";
 
 /** The definition, and the kinds that it makes. */
 interface ServedDefinition {
@@ -18,7 +18,7 @@ interface ServedDefinition {
 /** Upstream checks both conditions: an established kind is served even when its names are no longer accepted. Source: customresource_handler.go ServeHTTP. */
 const isServed = (definition: KubeObject): boolean => isConditionTrue(definition, "NamesAccepted") || isConditionTrue(definition, "Established");
 
-const makesTheSame = (a: KubeObject, b: KubeObject): boolean => sameJson(a.spec, b.spec) && sameJson(a.status?.acceptedNames, b.status?.acceptedNames);
+const definesSameKinds = (a: KubeObject, b: KubeObject): boolean => sameJson(a.spec, b.spec) && sameJson(a.status?.acceptedNames, b.status?.acceptedNames);
 
 /**
  * Keeps the kinds of all definitions in the catalogue. A change takes effect in the turn that stores it, so a client that sees an established definition can
@@ -32,9 +32,9 @@ export function serveDefinitions(store: Store, catalogue: KindCatalogue, convert
   };
   const look = (key: string, entry: KeyValue | undefined): void => {
     const before = served.get(key);
-    const definition = entry && objectOf(entry, customResourceDefinition);
+    const definition = entry && decodeEntry(entry, customResourceDefinition);
     const stays = definition !== undefined && isServed(definition);
-    if (before && stays && makesTheSame(before.definition, definition)) return;
+    if (before && stays && definesSameKinds(before.definition, definition)) return;
     const removed = before?.kinds ?? [];
     // a definition cannot replace a built-in kind
     const isFree = (kind: Kind): boolean => {

@@ -39,7 +39,7 @@ export interface GroupResource {
 }
 
 /** `pods`, `statefulsets.apps`. */
-export const qualified = (r: GroupResource): string => (r.group ? `${r.resource}.${r.group}` : r.resource);
+export const qualifiedResource = (r: GroupResource): string => (r.group ? `${r.resource}.${r.group}` : r.resource);
 
 /** An error with a Status for the client. */
 export class ApiError extends Error {
@@ -58,14 +58,14 @@ export class ApiError extends Error {
   }
 }
 
-function failure(code: number, reason: string, message: string, details?: StatusDetails): ApiError {
+function statusError(code: number, reason: string, message: string, details?: StatusDetails): ApiError {
   const status: Status = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message };
   if (reason) status.reason = reason;
   if (details) status.details = details;
   status.code = code;
   return new ApiError(status);
 }
-const named = (r: GroupResource, name: string): StatusDetails => {
+const statusDetails = (r: GroupResource, name: string): StatusDetails => {
   const d: StatusDetails = {};
   if (name) d.name = name;
   if (r.group) d.group = r.group;
@@ -73,49 +73,49 @@ const named = (r: GroupResource, name: string): StatusDetails => {
   return d;
 };
 
-export const notFound = (r: GroupResource, name: string): ApiError => failure(404, "NotFound", `${qualified(r)} ${quote(name)} not found`, named(r, name));
+export const notFound = (r: GroupResource, name: string): ApiError => statusError(404, "NotFound", `${qualifiedResource(r)} ${quote(name)} not found`, statusDetails(r, name));
 /** An unknown resource in a known group: the details are empty. */
-export const unknownResource = (): ApiError => failure(404, "NotFound", "the server could not find the requested resource", {});
+export const unknownResource = (): ApiError => statusError(404, "NotFound", "the server could not find the requested resource", {});
 export const alreadyExists = (r: GroupResource, name: string): ApiError =>
-  failure(409, "AlreadyExists", `${qualified(r)} ${quote(name)} already exists`, named(r, name));
+  statusError(409, "AlreadyExists", `${qualifiedResource(r)} ${quote(name)} already exists`, statusDetails(r, name));
 export const conflict = (r: GroupResource, name: string, why: string): ApiError =>
-  failure(409, "Conflict", `Operation cannot be fulfilled on ${qualified(r)} ${quote(name)}: ${why}`, named(r, name));
+  statusError(409, "Conflict", `Operation cannot be fulfilled on ${qualifiedResource(r)} ${quote(name)}: ${why}`, statusDetails(r, name));
 /** The message of a conflict between two writes. */
 export const OPTIMISTIC_LOCK = "the object has been modified; please apply your changes to the latest version and try again";
 export const forbidden = (r: GroupResource, name: string, why: string): ApiError =>
-  failure(
+  statusError(
     403,
     "Forbidden",
-    r.resource === "" ? `forbidden: ${why}` : name ? `${qualified(r)} ${quote(name)} is forbidden: ${why}` : `${qualified(r)} is forbidden: ${why}`,
-    named(r, name),
+    r.resource === "" ? `forbidden: ${why}` : name ? `${qualifiedResource(r)} ${quote(name)} is forbidden: ${why}` : `${qualifiedResource(r)} is forbidden: ${why}`,
+    statusDetails(r, name),
   );
-export const badRequest = (message: string): ApiError => failure(400, "BadRequest", message);
-export const unauthorized = (): ApiError => failure(401, "Unauthorized", "Unauthorized");
+export const badRequest = (message: string): ApiError => statusError(400, "BadRequest", message);
+export const unauthorized = (): ApiError => statusError(401, "Unauthorized", "Unauthorized");
 /** A known resource that does not serve the HTTP method. */
-export const methodNotSupported = (): ApiError => failure(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {});
+export const methodNotSupported = (): ApiError => statusError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {});
 /** A resource that serves the method, but not for this purpose: lists that cannot be watched. Source: errors.NewMethodNotSupported. */
-export const notSupportedOn = (r: GroupResource, action: string): ApiError =>
-  failure(405, "MethodNotAllowed", `${action} is not supported on resources of kind ${quote(qualified(r))}`, named(r, ""));
+export const actionNotSupported = (r: GroupResource, action: string): ApiError =>
+  statusError(405, "MethodNotAllowed", `${action} is not supported on resources of kind ${quote(qualifiedResource(r))}`, statusDetails(r, ""));
 export const notAcceptable = (accepted: readonly string[]): ApiError =>
-  failure(406, "NotAcceptable", `only the following media types are accepted: ${accepted.join(", ")}`);
+  statusError(406, "NotAcceptable", `only the following media types are accepted: ${accepted.join(", ")}`);
 export const unsupportedMediaType = (accepted: readonly string[]): ApiError =>
-  failure(415, "UnsupportedMediaType", `the body of the request was in an unknown format - accepted media types include: ${accepted.join(", ")}`);
-export const gone = (message: string): ApiError => failure(410, "Gone", message);
+  statusError(415, "UnsupportedMediaType", `the body of the request was in an unknown format - accepted media types include: ${accepted.join(", ")}`);
+export const gone = (message: string): ApiError => statusError(410, "Gone", message);
 /** A read of a compacted revision; `metadata.continue` may contain a new token. */
 export const expired = (message: string, freshContinue?: string): ApiError => {
-  const e = failure(410, "Expired", message);
+  const e = statusError(410, "Expired", message);
   if (freshContinue !== undefined) e.status.metadata.continue = freshContinue;
   return e;
 };
 /** `Internal error occurred: …` with its cause, as in NewInternalError. */
-export const internalError = (why: string): ApiError => failure(500, "InternalError", `Internal error occurred: ${why}`, { causes: [{ message: why }] });
+export const internalError = (why: string): ApiError => statusError(500, "InternalError", `Internal error occurred: ${why}`, { causes: [{ message: why }] });
 /** An error without a reason: code 500, and the message unchanged. */
-export const bareError = (message: string): ApiError => failure(500, "", message);
+export const bareError = (message: string): ApiError => statusError(500, "", message);
 export const timeout = (message: string, retryAfterSeconds = 0): ApiError =>
-  failure(504, "Timeout", `Timeout: ${message}`, retryAfterSeconds ? { retryAfterSeconds } : {});
+  statusError(504, "Timeout", `Timeout: ${message}`, retryAfterSeconds ? { retryAfterSeconds } : {});
 /** A list or get requests a revision that does not exist yet. */
 export const tooLargeResourceVersion = (requested: number | bigint, current: number): ApiError =>
-  failure(504, "Timeout", `Timeout: Too large resource version: ${requested}, current: ${current}`, {
+  statusError(504, "Timeout", `Timeout: Too large resource version: ${requested}, current: ${current}`, {
     causes: [{ reason: "ResourceVersionTooLarge", message: "Too large resource version" }],
     retryAfterSeconds: 1,
   });
@@ -138,23 +138,23 @@ export function invalid(subject: InvalidSubject, name: string, errors: readonly 
   if (errors.length) details.causes = errors.map((e) => ({ reason: e.type, message: e.message, field: e.field }));
   const what = subject.group ? `${subject.kind}.${subject.group}` : subject.kind;
   const tail = texts.length === 0 ? "" : texts.length === 1 ? `: ${texts[0]}` : `: [${texts.join(", ")}]`;
-  return failure(422, "Invalid", `${what} ${quote(name)} is invalid${tail}`, details);
+  return statusError(422, "Invalid", `${what} ${quote(name)} is invalid${tail}`, details);
 }
 /** For features of a real server that mockube does not support: the error names the feature, instead of a hang or a success without effect. */
-export const notSupportedHere = (what: string): ApiError => failure(501, "NotImplemented", `mockube does not support ${what}`, {});
+export const notImplemented = (what: string): ApiError => statusError(501, "NotImplemented", `mockube does not support ${what}`, {});
 /** The same for a whole resource: it is not found, as on a server where it is disabled, and the error says why. */
-export const notServedHere = (resource: string): ApiError =>
-  failure(404, "NotFound", `the server could not find the requested resource: mockube does not serve ${resource}`, {});
+export const resourceNotImplemented = (resource: string): ApiError =>
+  statusError(404, "NotFound", `the server could not find the requested resource: mockube does not serve ${resource}`, {});
 /** For errors without a function of their own: code, reason, message and details are given. */
-export const custom = failure;
+export const customError = statusError;
 
-const is = (error: unknown, reason: string): boolean => error instanceof ApiError && error.status.reason === reason;
-export const isNotFound = (e: unknown): boolean => is(e, "NotFound");
-export const isAlreadyExists = (e: unknown): boolean => is(e, "AlreadyExists");
-export const isConflict = (e: unknown): boolean => is(e, "Conflict");
-export const isInvalid = (e: unknown): boolean => is(e, "Invalid");
-export const isBadRequest = (e: unknown): boolean => is(e, "BadRequest");
-export const isForbidden = (e: unknown): boolean => is(e, "Forbidden");
+const hasReason = (error: unknown, reason: string): boolean => error instanceof ApiError && error.status.reason === reason;
+export const isNotFound = (e: unknown): boolean => hasReason(e, "NotFound");
+export const isAlreadyExists = (e: unknown): boolean => hasReason(e, "AlreadyExists");
+export const isConflict = (e: unknown): boolean => hasReason(e, "Conflict");
+export const isInvalid = (e: unknown): boolean => hasReason(e, "Invalid");
+export const isBadRequest = (e: unknown): boolean => hasReason(e, "BadRequest");
+export const isForbidden = (e: unknown): boolean => hasReason(e, "Forbidden");
 /** Whether a create was forbidden because its namespace is being deleted (cause NamespaceTerminating). */
 export const isNamespaceTerminating = (e: unknown): boolean =>
-  is(e, "Forbidden") && ((e as ApiError).status.details?.causes ?? []).some((c) => c.reason === "NamespaceTerminating");
+  hasReason(e, "Forbidden") && ((e as ApiError).status.details?.causes ?? []).some((c) => c.reason === "NamespaceTerminating");

@@ -2,39 +2,39 @@
 
 const SHARE_MS = 4;
 
-const waiting: (() => void)[] = [];
-let isPlanned = false;
+const pendingTasks: (() => void)[] = [];
+let isScheduled = false;
 
 /** Runs a function soon, after all waiting events. */
-export function inLaterTurn(run: () => void): void {
-  waiting.push(run);
-  plan();
+export function scheduleTask(run: () => void): void {
+  pendingTasks.push(run);
+  scheduleDrain();
 }
 
 /** Calls a function for each item, with pauses for other work. */
-export async function forEachInShares<T>(items: Iterable<T>, run: (item: T) => void): Promise<void> {
+export async function forEachYielding<T>(items: Iterable<T>, run: (item: T) => void): Promise<void> {
   let until = performance.now() + SHARE_MS;
   for (const item of items) {
     run(item);
     if (performance.now() < until) continue;
-    await new Promise<void>(inLaterTurn);
+    await new Promise<void>(scheduleTask);
     until = performance.now() + SHARE_MS;
   }
 }
 
-function plan(): void {
-  if (isPlanned || waiting.length === 0) return;
-  isPlanned = true;
-  setImmediate(work);
+function scheduleDrain(): void {
+  if (isScheduled || pendingTasks.length === 0) return;
+  isScheduled = true;
+  setImmediate(drain);
 }
 
-function work(): void {
+function drain(): void {
   const until = performance.now() + SHARE_MS;
   try {
-    do waiting.shift()?.();
-    while (waiting.length > 0 && performance.now() < until);
+    do pendingTasks.shift()?.();
+    while (pendingTasks.length > 0 && performance.now() < until);
   } finally {
-    isPlanned = false;
-    plan();
+    isScheduled = false;
+    scheduleDrain();
   }
 }

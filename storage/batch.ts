@@ -1,11 +1,11 @@
 import { StoredEntry } from "./entry.js";
 import { ChangeEvent } from "./event.js";
-import { compareKeys, firstSegments } from "./keys.js";
-import type { Decide, Draft, KeyValue, WriteOutcome, StoreView } from "./store.js";
+import { compareKeys, resourcePrefix } from "./keys.js";
+import type { DecideWrite, Draft, KeyValue, WriteOutcome, StoreView } from "./store.js";
 
 export interface PendingWrite {
   readonly key: string;
-  readonly decide: Decide;
+  readonly decide: DecideWrite;
   resolve(outcome: WriteOutcome): void;
   reject(error: unknown): void;
 }
@@ -17,7 +17,7 @@ interface WriteBatch {
   /** In revision order, without gaps. */
   readonly events: ChangeEvent[];
   /** One per write, in the same order. */
-  readonly verdicts: BatchOutcome[];
+  readonly outcomes: BatchOutcome[];
 }
 
 /**
@@ -27,7 +27,7 @@ interface WriteBatch {
 export function decideBatch(writes: readonly PendingWrite[], live: StoreView, revision: number): WriteBatch {
   const latest = new BatchState(live);
   const events: ChangeEvent[] = [];
-  const verdicts: BatchOutcome[] = [];
+  const outcomes: BatchOutcome[] = [];
   for (const { key, decide } of writes) {
     const draft = new WriteDraft(latest, revision + events.length);
     try {
@@ -38,12 +38,12 @@ export function decideBatch(writes: readonly PendingWrite[], live: StoreView, re
           events.push(event);
         }
       }
-      verdicts.push({ outcome });
+      outcomes.push({ outcome });
     } catch (error) {
-      verdicts.push({ error });
+      outcomes.push({ error });
     }
   }
-  return { events, verdicts };
+  return { events, outcomes };
 }
 
 /** The committed state with the changes of the current batch. */
@@ -60,15 +60,15 @@ class BatchState {
 
   add({ key, type, entry }: ChangeEvent): void {
     this.#entries.set(key, type === "put" ? entry : undefined);
-    const resource = firstSegments(key) ?? "";
+    const resource = resourcePrefix(key) ?? "";
     const keys = this.#keys.get(resource);
     if (keys) keys.push(key);
     else this.#keys.set(resource, [key]);
   }
 
   /** The changed keys of a resource, which include all changed keys under the prefix. */
-  changedNear(prefix: string): readonly string[] | undefined {
-    const resource = firstSegments(prefix);
+  changedKeysOfResource(prefix: string): readonly string[] | undefined {
+    const resource = resourcePrefix(prefix);
     return resource === undefined ? [...this.#entries.keys()] : this.#keys.get(resource);
   }
 }
@@ -79,7 +79,7 @@ class WriteDraft implements Draft {
   readonly read = { keys: [] as string[], prefixes: [] as string[] };
   /** The changes of this write so far, which are only used if it succeeds. */
   readonly changes: ChangeEvent[] = [];
-  /** The latest of them by key. Only changes from `along` can be read, and most writes have none. */
+  /** The latest of them by key. Only changes from `alsoWrite` can be read, and most writes have none. */
   #changed: Map<string, ChangeEvent> | undefined;
 
   constructor(
@@ -102,13 +102,13 @@ class WriteDraft implements Draft {
     return { entries: entries.sort((a, b) => compareKeys(a.key, b.key)) };
   }
 
-  along(key: string, decide: Decide): void {
+  alsoWrite(key: string, decide: DecideWrite): void {
     if (!this.take(key, decide).changed) return;
     this.#changed ??= new Map();
     this.#changed.set(key, this.changes[this.changes.length - 1]);
   }
 
-  take(key: string, decide: Decide): WriteOutcome {
+  take(key: string, decide: DecideWrite): WriteOutcome {
     const current = this.get(key);
     const decision = decide(current, this);
     if (decision.action === "none" || (decision.action === "delete" && current === undefined))
@@ -120,7 +120,7 @@ class WriteDraft implements Draft {
   }
 
   #changedUnder(prefix: string): ReadonlySet<string> {
-    const near = this.latest.changedNear(prefix);
+    const near = this.latest.changedKeysOfResource(prefix);
     if (!near && this.changes.length === 0) return NONE;
     return new Set([...(near ?? []), ...this.changes.map(({ key }) => key)].filter((key) => key.startsWith(prefix)));
   }

@@ -1,9 +1,9 @@
 import { isAscii } from "node:buffer";
 import type { EntryBytes } from "./pack.js";
-import type { Encoded, KeyValue } from "./store.js";
+import type { EncodedValue, KeyValue } from "./store.js";
 
 /** The limit in bytes for closing an entry. Small entries have the most in common, and closing or opening a large one would delay requests. */
-const MOST_CLOSED = 64 * 1024;
+const MAX_SHRINK_BYTES = 64 * 1024;
 
 /**
  * A live entry or a tombstone. Its bytes are kept as text, compressed in a pack with other entries, left in the file, or made from the parsed form on demand.
@@ -17,13 +17,13 @@ export class StoredEntry implements KeyValue {
   #created: number;
   #bytes: Buffer | string | EntryBytes | undefined;
   #place = 0;
-  readonly #form: Encoded["form"];
+  readonly #form: EncodedValue["form"];
 
   constructor(
     readonly key: string,
     readonly revision: number,
     created: number,
-    content: Encoded | (Packed & Pick<Encoded, "seldomRead">),
+    content: EncodedValue | (PackLocation & Pick<EncodedValue, "seldomRead">),
   ) {
     this.#created = created;
     if ("pack" in content) {
@@ -41,18 +41,18 @@ export class StoredEntry implements KeyValue {
   }
 
   get created(): number {
-    this.#created ||= this.#pack?.createdOf?.(this.#place) ?? 0;
+    this.#created ||= this.#pack?.createRevisionAt?.(this.#place) ?? 0;
     return this.#created;
   }
 
   /** The number of bytes, which is known even if the bytes are not kept. */
   get size(): number {
-    this.#size ||= this.#pack?.sizeOf(this.#place) ?? 0;
+    this.#size ||= this.#pack?.sizeAt(this.#place) ?? 0;
     return this.#size;
   }
 
-  get isFiled(): boolean {
-    return this.#pack?.isFiled === true;
+  get isOnDisk(): boolean {
+    return this.#pack?.isOnDisk === true;
   }
 
   get bytes(): Buffer {
@@ -67,7 +67,7 @@ export class StoredEntry implements KeyValue {
   }
 
   /** The place of the bytes, if they are in a pack. */
-  get packed(): Packed | undefined {
+  get packed(): PackLocation | undefined {
     const pack = this.#pack;
     return pack && { pack, place: this.#place };
   }
@@ -78,25 +78,25 @@ export class StoredEntry implements KeyValue {
   }
 
   /** Whether both the bytes and the parsed form are kept, so that the bytes could be dropped. Entries that are seldom read do not count. */
-  get isOpen(): boolean {
-    return !this.seldomRead && this.#form !== undefined && this.#size <= MOST_CLOSED && this.#bytes !== undefined && this.memo !== undefined;
+  get isShrinkable(): boolean {
+    return !this.seldomRead && this.#form !== undefined && this.#size <= MAX_SHRINK_BYTES && this.#bytes !== undefined && this.memo !== undefined;
   }
 
   /** Keeps only the parsed form, which shares equal parts with other entries. */
-  close(neighbour: unknown): void {
-    if (!this.isOpen) return;
+  shrink(neighbour: unknown): void {
+    if (!this.isShrinkable) return;
     this.#bytes = undefined;
     this.#form?.share?.(this.memo, neighbour);
   }
 
   /** Keeps only the bytes, unless the entry is closed: then its parsed form is the smaller one. */
-  forget(): void {
+  dropParsed(): void {
     if (this.#bytes !== undefined) this.memo = undefined;
   }
 
   /** Takes the bytes out of the file. To be called before the entry is replaced or deleted, because watchers can still read it then. */
-  fetch(): void {
-    if (!this.isFiled) return;
+  loadFromDisk(): void {
+    if (!this.isOnDisk) return;
     const { bytes, created } = this;
     this.#created = created;
     this.#size = bytes.length;
@@ -108,18 +108,18 @@ export class StoredEntry implements KeyValue {
   }
 
   /** Uses the bytes in a pack from now on. */
-  moveTo({ pack, place }: Packed): void {
+  moveTo({ pack, place }: PackLocation): void {
     this.#bytes = pack;
     this.#place = place;
   }
 }
 
 /** The place of an entry's bytes. */
-export interface Packed {
+export interface PackLocation {
   readonly pack: EntryBytes;
   readonly place: number;
 }
 
-export const sizeOf = (entry: KeyValue | undefined): number => (entry instanceof StoredEntry ? entry.size : (entry?.bytes.length ?? 0));
+export const entrySize = (entry: KeyValue | undefined): number => (entry instanceof StoredEntry ? entry.size : (entry?.bytes.length ?? 0));
 
-export const isOpenEntry = (entry: KeyValue | undefined): boolean => entry instanceof StoredEntry && entry.isOpen;
+export const isShrinkableEntry = (entry: KeyValue | undefined): boolean => entry instanceof StoredEntry && entry.isShrinkable;

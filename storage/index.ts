@@ -4,7 +4,7 @@ import type { RingLimits } from "./ring.js";
 import { type SqliteDriver, driver } from "./sqlite/driver.js";
 import type { LiveOptions } from "./sqlite/live.js";
 import { SqliteLog } from "./sqlite/log.js";
-import { openDatabase, translate } from "./sqlite/open.js";
+import { openDatabase, toStorageError } from "./sqlite/open.js";
 import { schema } from "./sqlite/schema.js";
 import type { OpenedStore } from "./store.js";
 
@@ -50,7 +50,7 @@ export function openStore({ file, fsync, sqlite, recent, onNotice, onWatcherErro
     return new LogStore(new SqliteLog(database, live), options(file, RECENT));
   } catch (error) {
     database.close();
-    throw translate(file, error);
+    throw toStorageError(file, error);
   }
 }
 

@@ -5,13 +5,13 @@ export function compareKeys(a: string, b: string): number {
   for (let i = 0; i < shorter; i++) {
     const x = a.charCodeAt(i);
     const y = b.charCodeAt(i);
-    if (x !== y) return rank(x) - rank(y);
+    if (x !== y) return utf8SortRank(x) - utf8SortRank(y);
   }
   return a.length - b.length;
 }
 
 // UTF-16 sorts surrogate pairs (U+10000 and up) before U+E000–U+FFFF; UTF-8 sorts them after. Names of RBAC objects may contain both.
-export function rank(unit: number): number {
+export function utf8SortRank(unit: number): number {
   if (unit < 0xd800) return unit;
   return unit < 0xe000 ? unit + 0x2000 : unit - 0x800;
 }
@@ -30,7 +30,7 @@ export function prefixEnd(prefix: string): string | undefined {
 }
 
 /** `/registry/pods/` for `/registry/pods/default/web-0`; undefined if there is no slash after the second segment. */
-export function firstSegments(key: string): string | undefined {
+export function resourcePrefix(key: string): string | undefined {
   const end = key.indexOf("/", key.indexOf("/", 1) + 1);
   return end > 0 ? key.slice(0, end + 1) : undefined;
 }

@@ -1,19 +1,19 @@
-import { compareKeys, firstSegments } from "./keys.js";
+import { compareKeys, resourcePrefix } from "./keys.js";
 import { type KeySlot, SortedLeaves } from "./leaves.js";
-import { RestingLeaf } from "./restingleaf.js";
+import { PackedLeaf } from "./restingleaf.js";
 import type { KeyValue } from "./store.js";
-import { UnreadKeys } from "./unreadkeys.js";
+import { LazyKeyRange } from "./unreadkeys.js";
 
 /**
  * How many entries must be packed or woken before the next search for entries that can rest. Small clusters have fewer. The search looks at all that are awake,
  * so it waits for a share of them.
  */
-const REST_STEP = 2048;
-const REST_PART = 1 / 4;
+const PACK_SCAN_THRESHOLD = 2048;
+const PACK_SCAN_RATIO = 1 / 4;
 
-const NOTHING: ReadonlyMap<string, KeySlot> = new Map();
+const NO_SLOTS: ReadonlyMap<string, KeySlot> = new Map();
 /** Changes of a shared map are kept in a second map, until that has this share of its size. Then both are merged. */
-const NOTED_PART = 1 / 4;
+const OVERLAY_MERGE_RATIO = 1 / 4;
 
 /**
  * The live keys, by name and sorted, for get, list and count. Forks share what does not change: the map from before the fork is never modified. Entries that
@@ -22,7 +22,7 @@ const NOTED_PART = 1 / 4;
 export class KeyIndex {
   #owner: object = {};
   /** The slots from before the last fork. */
-  #shared = NOTHING;
+  #shared = NO_SLOTS;
   /** The slots since then, which hide shared ones with the same key. */
   #slots = new Map<string, KeySlot>();
   readonly #leaves = new SortedLeaves((entry) => this.#newSlot(entry.key, entry));
@@ -32,10 +32,10 @@ export class KeyIndex {
   #restless = 0;
 
   /** `entries`: sorted by key, one for each. */
-  constructor(entries: readonly (KeyValue | UnreadKeys)[] = []) {
+  constructor(entries: readonly (KeyValue | LazyKeyRange)[] = []) {
     let run: KeyValue[] = [];
     for (const entry of entries) {
-      if (entry instanceof UnreadKeys) {
+      if (entry instanceof LazyKeyRange) {
         this.#append(run);
         run = [];
         this.#leaves.append(entry);
@@ -48,7 +48,7 @@ export class KeyIndex {
   #append(entries: readonly KeyValue[]): void {
     for (let i = 0, next = 0; i < entries.length; i = next) {
       // the keys of a resource follow each other
-      const segments = firstSegments(entries[i].key);
+      const segments = resourcePrefix(entries[i].key);
       for (next = i + 1; segments !== undefined && next < entries.length && entries[next].key.startsWith(segments); ) next++;
       this.#populate(entries[i].key, next - i);
     }
@@ -60,7 +60,7 @@ export class KeyIndex {
     const copy = new KeyIndex();
     // first, because keys that are read now can get slots
     copy.#leaves.share(this.#leaves);
-    if (this.#slots.size > this.#shared.size * NOTED_PART) {
+    if (this.#slots.size > this.#shared.size * OVERLAY_MERGE_RATIO) {
       this.#unite();
       this.#shared = this.#slots;
       this.#slots = new Map();
@@ -76,9 +76,9 @@ export class KeyIndex {
   get(key: string): KeyValue | undefined {
     const slot = this.#find(key);
     if (slot || this.#isEmpty(key)) return slot?.entry;
-    const leaf = this.#leaves.leafOf(key);
+    const leaf = this.#leaves.findLeaf(key);
     // a key that was unread until now can have a slot
-    return leaf instanceof RestingLeaf ? leaf.get(key) : this.#find(key)?.entry;
+    return leaf instanceof PackedLeaf ? leaf.get(key) : this.#find(key)?.entry;
   }
 
   put(entry: KeyValue): void {
@@ -87,7 +87,7 @@ export class KeyIndex {
       held.entry = entry;
       return;
     }
-    const { isNew, woken } = this.#leaves.put(entry);
+    const { isNew, unpacked: woken } = this.#leaves.put(entry);
     this.#restless += woken;
     if (isNew) this.#populate(entry.key, 1);
   }
@@ -111,18 +111,18 @@ export class KeyIndex {
   }
 
   /** Entries that have slots, sorted by key. */
-  awake(): KeyValue[] {
-    return this.#leaves.awake();
+  unpackedEntries(): KeyValue[] {
+    return this.#leaves.unpackedEntries();
   }
 
   /** Counts packed entries, and from time to time lets them rest. */
-  packed(count: number): void {
+  notePacked(count: number): void {
     this.#restless += count;
-    if (this.#restless < Math.max(REST_STEP, (this.#shared.size + this.#slots.size) * REST_PART)) return;
+    if (this.#restless < Math.max(PACK_SCAN_THRESHOLD, (this.#shared.size + this.#slots.size) * PACK_SCAN_RATIO)) return;
     this.#restless = 0;
     // a slot in the shared map would hide the resting entry
     this.#unite();
-    this.#leaves.rest((key) => this.#slots.delete(key));
+    this.#leaves.packLeaves((key) => this.#slots.delete(key));
   }
 
   #find(key: string): KeySlot | undefined {
@@ -133,30 +133,30 @@ export class KeyIndex {
     const slot = { key, entry, owner: this.#owner };
     this.#slots.set(key, slot);
     // the shared map would keep replaced entries in memory
-    if (this.#slots.size > this.#shared.size * NOTED_PART) this.#unite();
+    if (this.#slots.size > this.#shared.size * OVERLAY_MERGE_RATIO) this.#unite();
     return slot;
   }
 
   /** Replaces the shared map by a copy that includes the later changes. */
   #unite(): void {
-    if (this.#shared === NOTHING) return;
+    if (this.#shared === NO_SLOTS) return;
     const slots = new Map(this.#shared);
     for (const [key, slot] of this.#slots) {
       if (slot.entry === undefined) slots.delete(key);
       else slots.set(key, slot);
     }
     this.#slots = slots;
-    this.#shared = NOTHING;
+    this.#shared = NO_SLOTS;
   }
 
   #populate(key: string, change: number): void {
-    const segments = firstSegments(key);
+    const segments = resourcePrefix(key);
     if (segments !== undefined) this.#populations.set(segments, (this.#populations.get(segments) ?? 0) + change);
   }
 
   /** Whether the prefix certainly has no keys. */
   #isEmpty(prefix: string): boolean {
-    const segments = firstSegments(prefix);
+    const segments = resourcePrefix(prefix);
     return segments !== undefined && !this.#populations.get(segments);
   }
 }

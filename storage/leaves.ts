@@ -1,8 +1,8 @@
 /** The order of the live keys. They are in leaves of a few hundred, so that an insert moves little, and a count adds up the sizes of leaves. */
 import { compareKeys, prefixEnd } from "./keys.js";
-import { RESTING_LIMIT, type Resting, RestingLeaf, restingLeaves, restingOf } from "./restingleaf.js";
+import { PACKED_LEAF_LIMIT, type PackedEntry, PackedLeaf, buildPackedLeaves, asPackedEntry } from "./restingleaf.js";
 import type { KeyValue } from "./store.js";
-import { UnreadKeys } from "./unreadkeys.js";
+import { LazyKeyRange } from "./unreadkeys.js";
 
 /** The place of a key. It stays when the entry is replaced, so an update needs one map lookup and moves nothing. */
 export interface KeySlot {
@@ -14,7 +14,7 @@ export interface KeySlot {
 }
 
 /** Sorted by key, and never empty. Forks share leaves, so none is modified. Entries that rest have no slots. */
-type Leaf = readonly KeySlot[] | RestingLeaf;
+type Leaf = readonly KeySlot[] | PackedLeaf;
 
 interface Position {
   readonly leaf: number;
@@ -24,10 +24,10 @@ interface Position {
 const LEAF_LIMIT = 512;
 const LEAF_FILL = 384;
 /** How many keys are compared one by one before the end of a prefix is found by binary search. */
-const NEAR = 8;
+const LINEAR_SEARCH_LIMIT = 8;
 
 export class SortedLeaves {
-  #leaves: (Leaf | UnreadKeys)[] = [];
+  #leaves: (Leaf | LazyKeyRange)[] = [];
   readonly #slotFor: (entry: KeyValue) => KeySlot;
 
   /** `slotFor`: is asked for each entry that gets a slot. */
@@ -36,8 +36,8 @@ export class SortedLeaves {
   }
 
   /** Adds keys after the last one. */
-  append(keys: readonly KeyValue[] | UnreadKeys): void {
-    for (const leaf of keys instanceof UnreadKeys ? [keys] : this.#leavesFor(keys)) this.#leaves.push(leaf);
+  append(keys: readonly KeyValue[] | LazyKeyRange): void {
+    for (const leaf of keys instanceof LazyKeyRange ? [keys] : this.#leavesFor(keys)) this.#leaves.push(leaf);
   }
 
   /** Takes the leaves of another keyspace. That one reads its unread keys first, because a fork does not have the file. */
@@ -47,28 +47,28 @@ export class SortedLeaves {
   }
 
   /** The leaf that has this key, if any has. */
-  leafOf(key: string): Leaf | undefined {
+  findLeaf(key: string): Leaf | undefined {
     return this.#at(this.#placeOf(key));
   }
 
-  /** Gives the entry a new slot. `woken`: how many resting neighbours got slots, too. */
-  put(entry: KeyValue): { readonly isNew: boolean; readonly woken: number } {
+  /** Gives the entry a new slot. `unpacked`: how many resting neighbours got slots, too. */
+  put(entry: KeyValue): { readonly isNew: boolean; readonly unpacked: number } {
     const at = this.#placeFor(entry.key);
     const found = this.#at(at) ?? [];
     const leaf = hasSlots(found) ? found : found.slice().map((one) => this.#slotFor(one));
-    const offset = offsetOf(leaf, entry.key);
+    const offset = lowerBound(leaf, entry.key);
     const isNew = leaf[offset]?.key !== entry.key;
     const changed = leaf.toSpliced(offset, isNew ? 0 : 1, this.#slotFor(entry));
     if (changed.length <= LEAF_LIMIT) this.#leaves[at] = changed;
     else this.#leaves.splice(at, 1, changed.slice(0, LEAF_LIMIT >> 1), changed.slice(LEAF_LIMIT >> 1));
-    return { isNew, woken: leaf === found ? 0 : found.length };
+    return { isNew, unpacked: leaf === found ? 0 : found.length };
   }
 
   /** The key must be there. */
   delete(key: string): void {
     const at = this.#placeOf(key);
     const leaf = this.#at(at);
-    if (leaf && leaf.length > 1) this.#leaves[at] = hasSlots(leaf) ? leaf.toSpliced(offsetOf(leaf, key), 1) : leaf.without(key);
+    if (leaf && leaf.length > 1) this.#leaves[at] = hasSlots(leaf) ? leaf.toSpliced(lowerBound(leaf, key), 1) : leaf.without(key);
     else this.#leaves.splice(at, 1);
   }
 
@@ -92,44 +92,44 @@ export class SortedLeaves {
   }
 
   /** Entries that have slots, sorted by key. */
-  awake(): KeyValue[] {
+  unpackedEntries(): KeyValue[] {
     const entries: KeyValue[] = [];
     for (const leaf of this.#leaves) if (hasSlots(leaf)) for (const { entry } of leaf) entries.push(entry as KeyValue);
     return entries;
   }
 
   /** Moves the entries that can rest into resting leaves. `rests` is told of their keys. */
-  rest(rests: (key: string) => void): void {
-    const leaves: (Leaf | UnreadKeys)[] = [];
-    let resting: Resting[] = [];
+  packLeaves(rests: (key: string) => void): void {
+    const leaves: (Leaf | LazyKeyRange)[] = [];
+    let resting: PackedEntry[] = [];
     const putAway = (): void => {
-      for (const leaf of restingLeaves(resting)) leaves.push(leaf);
+      for (const leaf of buildPackedLeaves(resting)) leaves.push(leaf);
       for (const { entry } of resting) rests(entry.key);
       resting = [];
     };
     for (const leaf of this.#leaves) {
       if (!hasSlots(leaf)) {
         // small leaves can be merged
-        if (leaf instanceof RestingLeaf && leaf.length <= RESTING_LIMIT / 2) resting.push(...leaf.resting());
+        if (leaf instanceof PackedLeaf && leaf.length <= PACKED_LEAF_LIMIT / 2) resting.push(...leaf.packedEntries());
         else {
           putAway();
           leaves.push(leaf);
         }
         continue;
       }
-      let awake: KeySlot[] = [];
+      let unpackedEntries: KeySlot[] = [];
       const endAwake = (): void => {
-        if (awake.length > 0) leaves.push(awake.length === leaf.length ? leaf : awake);
-        awake = [];
+        if (unpackedEntries.length > 0) leaves.push(unpackedEntries.length === leaf.length ? leaf : unpackedEntries);
+        unpackedEntries = [];
       };
       for (const slot of leaf) {
-        const one = restingOf(slot.entry);
+        const one = asPackedEntry(slot.entry);
         if (one) {
           endAwake();
           resting.push(one);
         } else {
           putAway();
-          awake.push(slot);
+          unpackedEntries.push(slot);
         }
       }
       endAwake();
@@ -142,8 +142,8 @@ export class SortedLeaves {
   *#leavesFor(entries: readonly KeyValue[]): Iterable<Leaf> {
     for (let i = 0; i < entries.length; i += LEAF_FILL) {
       const some = entries.slice(i, i + LEAF_FILL);
-      const resting = some.map(restingOf);
-      if (resting.every((one) => one !== undefined)) yield* restingLeaves(resting);
+      const resting = some.map(asPackedEntry);
+      if (resting.every((one) => one !== undefined)) yield* buildPackedLeaves(resting);
       else yield some.map((entry) => this.#slotFor(entry));
     }
   }
@@ -151,7 +151,7 @@ export class SortedLeaves {
   /** The leaf at this place; undefined after the last one. Unread keys are read now, and can become several leaves. */
   #at(place: number): Leaf | undefined {
     const leaf = this.#leaves[place];
-    if (!(leaf instanceof UnreadKeys)) return leaf;
+    if (!(leaf instanceof LazyKeyRange)) return leaf;
     this.#leaves.splice(place, 1, ...this.#leavesFor(leaf.read()));
     return this.#at(place);
   }
@@ -166,7 +166,7 @@ export class SortedLeaves {
       if (compareKeys(hasSlots(leaf) ? leaf[leaf.length - 1].key : leaf.last, key) < 0) low = middle + 1;
       else high = middle;
     }
-    if (!(this.#leaves[low] instanceof UnreadKeys)) return low;
+    if (!(this.#leaves[low] instanceof LazyKeyRange)) return low;
     this.#at(low);
     return this.#placeOf(key);
   }
@@ -183,7 +183,7 @@ export class SortedLeaves {
   #position(key: string): Position {
     const place = this.#placeOf(key);
     const leaf = this.#at(place);
-    return { leaf: place, offset: leaf ? offsetOf(leaf, key) : 0 };
+    return { leaf: place, offset: leaf ? lowerBound(leaf, key) : 0 };
   }
 
   #end(prefix: string): Position {
@@ -196,7 +196,7 @@ export class SortedLeaves {
     const leaf = this.#at(start.leaf);
     if (leaf === undefined) return start;
     if (!hasSlots(leaf)) return this.#end(prefix);
-    for (let offset = start.offset, last = Math.min(leaf.length, offset + NEAR); offset < last; offset++)
+    for (let offset = start.offset, last = Math.min(leaf.length, offset + LINEAR_SEARCH_LIMIT); offset < last; offset++)
       if (!leaf[offset].key.startsWith(prefix)) return { leaf: start.leaf, offset };
     return this.#end(prefix);
   }
@@ -209,10 +209,10 @@ export class SortedLeaves {
   }
 }
 
-const hasSlots = (leaf: Leaf | UnreadKeys): leaf is readonly KeySlot[] => Array.isArray(leaf);
+const hasSlots = (leaf: Leaf | LazyKeyRange): leaf is readonly KeySlot[] => Array.isArray(leaf);
 
-function offsetOf(leaf: Leaf, key: string): number {
-  if (!hasSlots(leaf)) return leaf.offsetOf(key);
+function lowerBound(leaf: Leaf, key: string): number {
+  if (!hasSlots(leaf)) return leaf.lowerBound(key);
   let low = 0;
   let high = leaf.length;
   while (low < high) {

@@ -1,15 +1,15 @@
 import { decideBatch } from "./batch.js";
-import { isOpenEntry, StoredEntry } from "./entry.js";
+import { isShrinkableEntry, StoredEntry } from "./entry.js";
 import { StorageError } from "./errors.js";
 import { KeyIndex } from "./keyspace.js";
 import type { RevisionLog } from "./revisionlog.js";
-import { OpenEntries } from "./openentries.js";
+import { EntryShrinker } from "./openentries.js";
 import { Packer } from "./pack.js";
-import { noSpace, refuseNewKeys } from "./reserve.js";
-import { Ring, type RingLimits } from "./ring.js";
+import { noSpaceError, rejectCreates } from "./reserve.js";
+import { EventRingBuffer, type RingLimits } from "./ring.js";
 import {
   CompactedError,
-  type Decide,
+  type DecideWrite,
   type KeyValue,
   FutureRevisionError,
   type StoreListOptions,
@@ -41,10 +41,10 @@ export class LogStore implements OpenedStore {
   readonly #log: RevisionLog;
   readonly #options: LogStoreOptions;
   readonly #keys: KeyIndex;
-  readonly #ring: Ring;
+  readonly #ring: EventRingBuffer;
   readonly #watchers: Watchers;
-  readonly #packer = new Packer((count) => this.#keys.packed(count));
-  readonly #open = new OpenEntries();
+  readonly #packer = new Packer((count) => this.#keys.notePacked(count));
+  readonly #open = new EntryShrinker();
   #revision: number;
   readonly #queue = new WriteQueue();
   /** Entries whose parsed form is no longer useful after the next commit: replaced ones, tombstones, and those without a watcher. */
@@ -66,7 +66,7 @@ export class LogStore implements OpenedStore {
     this.#options = options;
     this.#revision = revision;
     this.#keys = keys ?? new KeyIndex(entries);
-    this.#ring = new Ring(options.ring, revision);
+    this.#ring = new EventRingBuffer(options.ring, revision);
     this.#watchers = new Watchers(options.onWatcherError);
   }
 
@@ -99,7 +99,7 @@ export class LogStore implements OpenedStore {
     return { entries, remaining, revision: at };
   }
 
-  write(key: string, decide: Decide, canWait = false): Promise<WriteOutcome> {
+  write(key: string, decide: DecideWrite, canWait = false): Promise<WriteOutcome> {
     if (this.#closing !== undefined) return Promise.reject(this.#closedError());
     return new Promise((resolve, reject) => {
       this.#queue.add({ key, decide, resolve, reject }, canWait);
@@ -185,7 +185,7 @@ export class LogStore implements OpenedStore {
     const reserve = this.#log.reserve;
     if (this.#full && !this.#tried && reserve?.refill()) this.#full = false;
     this.#tried = false;
-    const { events, verdicts } = decideBatch(this.#full ? writes.map(refuseNewKeys(name)) : writes, this.#keys, this.#revision);
+    const { events, outcomes: verdicts } = decideBatch(this.#full ? writes.map(rejectCreates(name)) : writes, this.#keys, this.#revision);
     if (events.length > 0) {
       try {
         this.#log.append(events);
@@ -195,18 +195,18 @@ export class LogStore implements OpenedStore {
           this.#full = true;
           // decided again with the reserve released: now there is room for writes that make no new objects
           if (reserve?.spend()) {
-            this.#queue.putBack(writes);
+            this.#queue.requeue(writes);
             this.#tried = true;
             return;
           }
         }
         // A decision may depend on a write that failed, so all writes of the batch fail.
-        const failure = isFull ? noSpace(name, error) : new StorageError("failed", `${name}: the write could not be committed: ${text(error)}`, error);
+        const failure = isFull ? noSpaceError(name, error) : new StorageError("failed", `${name}: the write could not be committed: ${errorMessage(error)}`, error);
         for (const write of writes) write.reject(failure);
         return;
       }
       // One commit later, because watchers and callers have used the parsed forms by now. The bytes stay.
-      for (const entry of this.#spent) if (entry.revision > this.#shared) forget(entry);
+      for (const entry of this.#spent) if (entry.revision > this.#shared) dropParsedForm(entry);
       for (const event of events) {
         if (event.type === "put") this.#keys.put(event.entry);
         else this.#keys.delete(event.key);
@@ -215,14 +215,14 @@ export class LogStore implements OpenedStore {
       this.#revision = events[events.length - 1].revision;
       const unheard = this.#watchers.publish(events);
       // Open entries stay parsed for their next change, until they are closed.
-      this.#spent = unheard.map((event) => event.entry).filter((entry) => !isOpenEntry(entry));
+      this.#spent = unheard.map((event) => event.entry).filter((entry) => !isShrinkableEntry(entry));
       for (const { type, entry, previous } of events) {
         if (previous) this.#spent.push(previous);
         const seldomRead = entry instanceof StoredEntry && entry.seldomRead;
         if (type === "delete" || seldomRead) this.#spent.push(entry);
         if (type === "put" && seldomRead) this.#packer.add(entry);
       }
-      this.#open.take(events, () => this.#keys.awake());
+      this.#open.take(events, () => this.#keys.unpackedEntries());
     }
     for (let i = 0; i < writes.length; i++) {
       const verdict = verdicts[i];
@@ -250,11 +250,11 @@ export class LogStore implements OpenedStore {
   }
 }
 
-function forget(entry: KeyValue): void {
-  if (entry instanceof StoredEntry) entry.forget();
+function dropParsedForm(entry: KeyValue): void {
+  if (entry instanceof StoredEntry) entry.dropParsed();
   else entry.memo = undefined;
 }
 
-function text(error: unknown): string {
+function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

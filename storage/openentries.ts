@@ -1,37 +1,37 @@
 /** Where there are many entries, those that rest are kept in one form only: parsed, and with the parts in common that others have, too. Their bytes are made when a client asks for them. */
-import { isOpenEntry, type StoredEntry, sizeOf } from "./entry.js";
+import { isShrinkableEntry, type StoredEntry, entrySize } from "./entry.js";
 import type { ChangeEvent } from "./event.js";
-import { firstSegments } from "./keys.js";
+import { resourcePrefix } from "./keys.js";
 import type { KeyValue } from "./store.js";
 
 /** How many bytes of open entries must be added before the next search for entries to close. */
 const STEP_BYTES = 4 * 1024 * 1024;
 
 /** Entries that are closed in one turn of the event loop, which takes about a millisecond. */
-const TURN = 64;
+const ENTRIES_PER_TURN = 64;
 /**
  * Waits for a pause in the client's requests before closing entries: this long without a write, with the process idle for most of the time. If the open entries
  * grow by this many steps, it does not wait.
  */
-const QUIET_MS = 100;
-const QUIET = 0.5;
+const IDLE_MS = 100;
+const IDLE_UTILIZATION = 0.5;
 const BUSY_STEPS = 2;
 /** When this many entries have been closed, the store counts as large. */
-const MANY_CLOSED = 5000;
+const LARGE_STORE_ENTRIES = 5000;
 /** Entries of one resource whose sizes differ less than this are taken for alike, such as pods in the same stage. */
-const ALIKE_BYTES = 256;
+const SIZE_BUCKET_BYTES = 256;
 // Saved when the module is loaded, so that a test with fake timers does not stop the store.
-const { setImmediate: nextTurn, setTimeout: later, clearTimeout: forget, performance } = globalThis;
+const { setImmediate: nextTurn, setTimeout: realSetTimeout, clearTimeout: realClearTimeout, performance } = globalThis;
 
 /** Closes entries in the order of their keys, because neighbours have the most in common. */
-async function closeAll(entries: readonly (readonly [entry: StoredEntry, neighbour: KeyValue | undefined])[]): Promise<void> {
+async function shrinkAll(entries: readonly (readonly [entry: StoredEntry, neighbour: KeyValue | undefined])[]): Promise<void> {
   for (const [i, [entry, neighbour]] of entries.entries()) {
-    if (i % TURN === 0) await new Promise<void>((resolve) => nextTurn(resolve));
-    entry.close(neighbour?.memo);
+    if (i % ENTRIES_PER_TURN === 0) await new Promise<void>((resolve) => nextTurn(resolve));
+    entry.shrink(neighbour?.memo);
   }
 }
 
-const openBytes = (entry: KeyValue | undefined): number => (isOpenEntry(entry) ? sizeOf(entry) : 0);
+const shrinkableBytes = (entry: KeyValue | undefined): number => (isShrinkableEntry(entry) ? entrySize(entry) : 0);
 
 /**
  * Saves memory by closing entries: only their parsed form is kept, and their bytes are made on demand. This happens when there are many open entries, and only
@@ -40,7 +40,7 @@ const openBytes = (entry: KeyValue | undefined): number => (isOpenEntry(entry) ?
  * A large store closes each entry one commit after its own. V8 frees such young garbage almost for nothing, but would keep older garbage until it has looked
  * at the whole heap, which takes seconds.
  */
-export class OpenEntries {
+export class EntryShrinker {
   #bytes = 0;
   #limit: number;
   /** The revision at the last search, and the newest one. */
@@ -55,7 +55,7 @@ export class OpenEntries {
 
   constructor(
     private readonly step = STEP_BYTES,
-    private readonly manyClosed = MANY_CLOSED,
+    private readonly manyClosed = LARGE_STORE_ENTRIES,
   ) {
     this.#limit = step;
   }
@@ -66,7 +66,7 @@ export class OpenEntries {
       this.#young = events;
       return;
     }
-    for (const { type, entry, previous } of events) this.#bytes += (type === "put" ? openBytes(entry) : 0) - openBytes(previous);
+    for (const { type, entry, previous } of events) this.#bytes += (type === "put" ? shrinkableBytes(entry) : 0) - shrinkableBytes(previous);
     this.#newest = events[events.length - 1].revision;
     if (this.#bytes <= this.#limit) return;
     if (this.#bytes > this.#limit + BUSY_STEPS * this.step) this.#look(live());
@@ -75,15 +75,15 @@ export class OpenEntries {
 
   /** In a process that is never idle, the wait for a pause would keep a closed store in memory. */
   stop(): void {
-    forget(this.#waiting);
+    realClearTimeout(this.#waiting);
   }
 
   #closeYoung(): void {
     for (const { type, entry } of this.#young) {
-      const size = type === "put" ? openBytes(entry) : 0;
+      const size = type === "put" ? shrinkableBytes(entry) : 0;
       if (size === 0) continue;
-      const sort = `${firstSegments(entry.key)}${Math.floor(size / ALIKE_BYTES)}`;
-      (entry as StoredEntry).close(this.#alike.get(sort));
+      const sort = `${resourcePrefix(entry.key)}${Math.floor(size / SIZE_BUCKET_BYTES)}`;
+      (entry as StoredEntry).shrink(this.#alike.get(sort));
       this.#alike.set(sort, entry.memo);
     }
   }
@@ -91,14 +91,14 @@ export class OpenEntries {
   #wait(live: () => readonly KeyValue[]): void {
     const since = this.#newest;
     const before = performance.eventLoopUtilization();
-    this.#waiting = later(() => {
+    this.#waiting = realSetTimeout(() => {
       this.#waiting = undefined;
       const isNew = this.#newest > this.#looked;
-      const isQuiet = this.#newest === since && performance.eventLoopUtilization(before).utilization < QUIET;
+      const isQuiet = this.#newest === since && performance.eventLoopUtilization(before).utilization < IDLE_UTILIZATION;
       if (isQuiet) this.#look(live());
       // entries that were written since the last search are closed by the next one if they no longer change
       if (isNew || !isQuiet) this.#wait(live);
-    }, QUIET_MS).unref();
+    }, IDLE_MS).unref();
   }
 
   #look(live: readonly KeyValue[]): void {
@@ -106,14 +106,14 @@ export class OpenEntries {
     const resting: [StoredEntry, KeyValue | undefined][] = [];
     let neighbour: KeyValue | undefined;
     for (const entry of live) {
-      const size = openBytes(entry);
+      const size = shrinkableBytes(entry);
       if (entry.revision > this.#looked) this.#bytes += size;
       else {
         if (size > 0) resting.push([entry as StoredEntry, neighbour]);
         neighbour = entry;
       }
     }
-    void closeAll(resting);
+    void shrinkAll(resting);
     this.#closed += resting.length;
     this.#looked = this.#newest;
     this.#limit = this.#bytes + this.step;

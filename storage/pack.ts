@@ -5,11 +5,11 @@ import type { StoredEntry } from "./entry.js";
 /** The bytes of several entries, which are made anew for each reader. */
 export interface EntryBytes {
   at(place: number): Buffer;
-  sizeOf(place: number): number;
+  sizeAt(place: number): number;
   /** The bytes are in the file of the store, which removes them some time after a change of their entry. */
-  readonly isFiled?: boolean;
+  readonly isOnDisk?: boolean;
   /** The revision that created an entry, for entries that do not know it themselves. */
-  createdOf?(place: number): number;
+  createRevisionAt?(place: number): number;
 }
 
 /** The bytes of several entries, compressed together, so that common parts are stored once. */
@@ -34,7 +34,7 @@ export class Pack implements EntryBytes {
     return all.subarray(this.#start(place), this.#ends[place]);
   }
 
-  sizeOf(place: number): number {
+  sizeAt(place: number): number {
     return this.#ends[place] - this.#start(place);
   }
 

@@ -1,26 +1,26 @@
 /** Entries whose bytes are in a pack. Of their keys there is only what sets each apart from the one before it. */
-import { type Packed, StoredEntry } from "./entry.js";
-import { rank } from "./keys.js";
+import { type PackLocation, StoredEntry } from "./entry.js";
+import { utf8SortRank } from "./keys.js";
 import type { EntryBytes } from "./pack.js";
 import type { KeyValue } from "./store.js";
 
 /** The number of entries in a leaf: finding or removing one takes a few microseconds. */
-export const RESTING_LIMIT = 64;
+export const PACKED_LEAF_LIMIT = 64;
 
 /** The numbers that are stored for each entry: two revisions, the place of its bytes, and the lengths of the parts of its key. */
-const NUMBERS = 4;
-const HALF = 2 ** 16;
-const WHOLE = 2 ** 32;
+const WORDS_PER_ENTRY = 4;
+const UINT16_RANGE = 2 ** 16;
+const UINT32_RANGE = 2 ** 32;
 
 /** An entry whose bytes are in a pack. */
-export interface Resting {
+export interface PackedEntry {
   readonly entry: StoredEntry;
-  readonly packed: Packed;
+  readonly packed: PackLocation;
 }
 
 /** Undefined if the entry cannot rest: its bytes are not in a pack yet, or its numbers are too large. */
-export function restingOf(entry: KeyValue | undefined): Resting | undefined {
-  if (!(entry instanceof StoredEntry && entry.seldomRead) || entry.revision >= WHOLE || entry.key.length >= HALF) return undefined;
+export function asPackedEntry(entry: KeyValue | undefined): PackedEntry | undefined {
+  if (!(entry instanceof StoredEntry && entry.seldomRead) || entry.revision >= UINT32_RANGE || entry.key.length >= UINT16_RANGE) return undefined;
   const { packed } = entry;
   return packed && { entry, packed };
 }
@@ -29,7 +29,7 @@ export function restingOf(entry: KeyValue | undefined): Resting | undefined {
  * Neighbouring entries that are not in use, in a form that takes some tens of bytes for each instead of hundreds. Of each key, it stores only the part that
  * differs from the key before. Reading an entry makes a new object. Immutable.
  */
-export class RestingLeaf {
+export class PackedLeaf {
   readonly length: number;
   readonly last: string;
   readonly #text: string;
@@ -37,23 +37,23 @@ export class RestingLeaf {
   readonly #packs: readonly EntryBytes[];
 
   /** Sorted by key; at least one. */
-  constructor(resting: readonly Resting[]) {
-    this.length = resting.length;
-    this.last = resting[resting.length - 1].entry.key;
-    this.#numbers = new Uint32Array(resting.length * NUMBERS);
+  constructor(packedEntries: readonly PackedEntry[]) {
+    this.length = packedEntries.length;
+    this.last = packedEntries[packedEntries.length - 1].entry.key;
+    this.#numbers = new Uint32Array(packedEntries.length * WORDS_PER_ENTRY);
     const packs = new Map<EntryBytes, number>();
     let text = "";
     let before = "";
-    for (let i = 0; i < resting.length; i++) {
-      const { entry, packed } = resting[i];
+    for (let i = 0; i < packedEntries.length; i++) {
+      const { entry, packed } = packedEntries[i];
       const { key, revision } = entry;
-      const shared = sharedLength(before, key);
+      const shared = commonPrefixLength(before, key);
       const pack = packs.get(packed.pack) ?? packs.size;
       packs.set(packed.pack, pack);
-      this.#numbers[i * NUMBERS] = revision;
-      this.#numbers[i * NUMBERS + 1] = packed.pack.createdOf ? 0 : entry.created;
-      this.#numbers[i * NUMBERS + 2] = pack * HALF + packed.place;
-      this.#numbers[i * NUMBERS + 3] = shared * HALF + key.length - shared;
+      this.#numbers[i * WORDS_PER_ENTRY] = revision;
+      this.#numbers[i * WORDS_PER_ENTRY + 1] = packed.pack.createRevisionAt ? 0 : entry.created;
+      this.#numbers[i * WORDS_PER_ENTRY + 2] = pack * UINT16_RANGE + packed.place;
+      this.#numbers[i * WORDS_PER_ENTRY + 3] = shared * UINT16_RANGE + key.length - shared;
       text += key.slice(shared);
       before = key;
     }
@@ -68,17 +68,17 @@ export class RestingLeaf {
   }
 
   /** The entries from which the leaf was made. */
-  resting(): Resting[] {
-    return this.slice().flatMap((entry) => restingOf(entry) ?? []);
+  packedEntries(): PackedEntry[] {
+    return this.slice().flatMap((entry) => asPackedEntry(entry) ?? []);
   }
 
   /** A leaf without this key; at least one entry must remain. */
-  without(key: string): RestingLeaf {
-    return new RestingLeaf(this.resting().filter(({ entry }) => entry.key !== key));
+  without(key: string): PackedLeaf {
+    return new PackedLeaf(this.packedEntries().filter(({ entry }) => entry.key !== key));
   }
 
   /** The index of the first key that is not below this one. */
-  offsetOf(key: string): number {
+  lowerBound(key: string): number {
     return this.#search(key).offset;
   }
 
@@ -86,14 +86,14 @@ export class RestingLeaf {
     const entries: StoredEntry[] = [];
     let key = "";
     for (let i = 0, at = 0; i < end; i++) {
-      const name = this.#numbers[i * NUMBERS + 3];
-      const next = at + (name % HALF);
-      key = key.slice(0, Math.floor(name / HALF)) + this.#text.slice(at, next);
+      const name = this.#numbers[i * WORDS_PER_ENTRY + 3];
+      const next = at + (name % UINT16_RANGE);
+      key = key.slice(0, Math.floor(name / UINT16_RANGE)) + this.#text.slice(at, next);
       at = next;
       if (i < start) continue;
-      const place = this.#numbers[i * NUMBERS + 2];
+      const place = this.#numbers[i * WORDS_PER_ENTRY + 2];
       entries.push(
-        new StoredEntry(key, this.#numbers[i * NUMBERS], this.#numbers[i * NUMBERS + 1], { pack: this.#packs[Math.floor(place / HALF)], place: place % HALF }),
+        new StoredEntry(key, this.#numbers[i * WORDS_PER_ENTRY], this.#numbers[i * WORDS_PER_ENTRY + 1], { pack: this.#packs[Math.floor(place / UINT16_RANGE)], place: place % UINT16_RANGE }),
       );
     }
     return entries;
@@ -104,9 +104,9 @@ export class RestingLeaf {
     /** How many characters the previous key, which is smaller, has in common with the wanted one. */
     let common = 0;
     for (let i = 0, at = 0; i < this.length; i++) {
-      const name = this.#numbers[i * NUMBERS + 3];
-      const shared = Math.floor(name / HALF);
-      const end = at + (name % HALF);
+      const name = this.#numbers[i * WORDS_PER_ENTRY + 3];
+      const shared = Math.floor(name / UINT16_RANGE);
+      const end = at + (name % UINT16_RANGE);
       if (shared < common) return { offset: i, isThere: false };
       if (shared === common) {
         while (at < end && this.#text.charCodeAt(at) === key.charCodeAt(common)) {
@@ -114,7 +114,7 @@ export class RestingLeaf {
           common++;
         }
         if (common === key.length) return { offset: i, isThere: at === end };
-        if (at < end && rank(this.#text.charCodeAt(at)) > rank(key.charCodeAt(common))) return { offset: i, isThere: false };
+        if (at < end && utf8SortRank(this.#text.charCodeAt(at)) > utf8SortRank(key.charCodeAt(common))) return { offset: i, isThere: false };
       }
       at = end;
     }
@@ -123,13 +123,13 @@ export class RestingLeaf {
 }
 
 /** As many leaves as these entries need. */
-export function restingLeaves(resting: readonly Resting[]): RestingLeaf[] {
-  const leaves: RestingLeaf[] = [];
-  for (let i = 0; i < resting.length; i += RESTING_LIMIT) leaves.push(new RestingLeaf(resting.slice(i, i + RESTING_LIMIT)));
+export function buildPackedLeaves(packedEntries: readonly PackedEntry[]): PackedLeaf[] {
+  const leaves: PackedLeaf[] = [];
+  for (let i = 0; i < packedEntries.length; i += PACKED_LEAF_LIMIT) leaves.push(new PackedLeaf(packedEntries.slice(i, i + PACKED_LEAF_LIMIT)));
   return leaves;
 }
 
-function sharedLength(a: string, b: string): number {
+function commonPrefixLength(a: string, b: string): number {
   let length = 0;
   while (length < a.length && a.charCodeAt(length) === b.charCodeAt(length)) length++;
   return length;

@@ -1,4 +1,4 @@
-import { sizeOf } from "./entry.js";
+import { entrySize } from "./entry.js";
 import type { StoreEvent } from "./store.js";
 
 export interface RingLimits {
@@ -12,7 +12,7 @@ export interface RingLimits {
  * The newest events, so that a watch that starts slightly in the past need not read the log. Revisions are consecutive, so the index of an event is the
  * remainder of its revision. Only this ring keeps replaced entries in memory, and its size is limited.
  */
-export class Ring {
+export class EventRingBuffer {
   readonly #slots: (StoreEvent | undefined)[];
   readonly #limits: RingLimits;
   #floor: number;
@@ -35,7 +35,7 @@ export class Ring {
     if (this.#newest - this.#floor === this.#limits.events) this.#evict();
     this.#newest = event.revision;
     this.#slots[event.revision % this.#limits.events] = event;
-    this.#bytes += weight(event);
+    this.#bytes += eventBytes(event);
     while (this.#bytes > this.#limits.bytes && this.#floor < this.#newest) this.#evict();
   }
 
@@ -57,11 +57,11 @@ export class Ring {
   #evict(): void {
     this.#floor++;
     const slot = this.#floor % this.#limits.events;
-    this.#bytes -= weight(this.#slots[slot]!);
+    this.#bytes -= eventBytes(this.#slots[slot]!);
     this.#slots[slot] = undefined;
   }
 }
 
-function weight(event: StoreEvent): number {
-  return sizeOf(event.entry) + sizeOf(event.previous);
+function eventBytes(event: StoreEvent): number {
+  return entrySize(event.entry) + entrySize(event.previous);
 }

@@ -26,7 +26,7 @@ export interface KeyValue {
   /** The same as text, if the store has it, for callers that parse it. */
   readonly content?: Buffer | string;
   /** The bytes are read from the file each time. Only large stores have many such entries. */
-  readonly isFiled?: boolean;
+  readonly isOnDisk?: boolean;
   /** The parsed object; undefined until the first caller that parses it stores it here. The store does not use it. It is shared, and must not be changed. */
   memo: unknown;
 }
@@ -40,7 +40,7 @@ export interface MemoFormat {
 }
 
 /** The new content of a write. The encoder is called once, with the revision of the write. */
-export interface Encoded {
+export interface EncodedValue {
   /** Text is stored as UTF-8. */
   readonly bytes: Buffer | string;
   readonly memo?: unknown;
@@ -52,8 +52,8 @@ export interface Encoded {
 
 /** The decision about one key: store new content, delete it (with the final content for watchers), or change nothing. */
 export type WriteDecision =
-  | { readonly action: "put"; encode(revision: number): Encoded }
-  | { readonly action: "delete"; encode(revision: number): Encoded }
+  | { readonly action: "put"; encode(revision: number): EncodedValue }
+  | { readonly action: "delete"; encode(revision: number): EncodedValue }
   | { readonly action: "none" };
 
 /** State that can be read. A store shows the committed state, a draft the latest. */
@@ -74,13 +74,13 @@ export interface ReadSet {
  * Decides what a write changes. It is synchronous and may be called more than once for a write, so it must only change data through `draft`. If it throws, only
  * this write fails, with that error.
  */
-export type Decide = (current: KeyValue | undefined, draft: Draft) => WriteDecision;
+export type DecideWrite = (current: KeyValue | undefined, draft: Draft) => WriteDecision;
 
 /** The write that is being decided. It shows the latest state with the changes of this write. It is valid only until the decision returns. */
 export interface Draft extends StoreView {
   readonly read: ReadSet;
   /** Adds another write: it is decided now and stored just before this one, and dropped if this one fails or changes nothing. Throws what `decide` throws. */
-  along(key: string, decide: Decide): void;
+  alsoWrite(key: string, decide: DecideWrite): void;
 }
 
 /** The result of a write: the current entry (or the tombstone), and whether anything changed. */
@@ -174,7 +174,7 @@ export interface Store {
   /** The number of live keys under the prefix. */
   count(prefix: string): number;
   /** `canWait`: where many such writes wait, later ones without this mark pass them. */
-  write(key: string, decide: Decide, canWait?: boolean): Promise<WriteOutcome>;
+  write(key: string, decide: DecideWrite, canWait?: boolean): Promise<WriteOutcome>;
   watch(options: WatchOptions): Watcher;
   /** Drops the history before `revision`: earlier reads and watches fail afterwards. */
   compact(revision: number): Promise<void>;

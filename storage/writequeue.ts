@@ -1,11 +1,11 @@
 import type { PendingWrite } from "./batch.js";
 
 /** The most writes in one commit, so that it does not block the event loop for long. */
-const MOST_URGENT = 512;
+const MAX_URGENT_WRITES = 512;
 /** The same for writes that can wait. They take some milliseconds, which is what a client's request loses in each turn of the event loop. */
-const MOST_PATIENT = 48;
+const MAX_BACKGROUND_WRITES = 48;
 
-interface Queued {
+interface QueuedWrite {
   readonly write: PendingWrite;
   /** The order of arrival. */
   readonly number: number;
@@ -13,8 +13,8 @@ interface Queued {
 
 /** The writes that wait for their commit. A commit takes some of both sorts, so neither waits for the other. */
 export class WriteQueue {
-  readonly #urgent: Queued[] = [];
-  readonly #patient: Queued[] = [];
+  readonly #urgent: QueuedWrite[] = [];
+  readonly #patient: QueuedWrite[] = [];
   #again: readonly PendingWrite[] = [];
   #arrived = 0;
 
@@ -23,7 +23,7 @@ export class WriteQueue {
   }
 
   get isBehind(): boolean {
-    return this.#patient.length > MOST_PATIENT;
+    return this.#patient.length > MAX_BACKGROUND_WRITES;
   }
 
   add(write: PendingWrite, canWait: boolean): void {
@@ -37,12 +37,12 @@ export class WriteQueue {
       this.#again = [];
       return again;
     }
-    const taken = this.#urgent.splice(0, MOST_URGENT).concat(this.#patient.splice(0, MOST_PATIENT));
+    const taken = this.#urgent.splice(0, MAX_URGENT_WRITES).concat(this.#patient.splice(0, MAX_BACKGROUND_WRITES));
     return taken.sort((a, b) => a.number - b.number).map(({ write }) => write);
   }
 
   /** The writes that were taken last are the next commit once more. */
-  putBack(writes: readonly PendingWrite[]): void {
+  requeue(writes: readonly PendingWrite[]): void {
     this.#again = writes;
   }
 }

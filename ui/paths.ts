@@ -1,5 +1,5 @@
 /** The paths of objects in the API. Pure. */
-import { namedBy } from "./film/glimpse.js";
+import { parseSummaryKey } from "./film/glimpse.js";
 
 const CORE = ["Pod", "Node", "Service", "PersistentVolumeClaim", "PersistentVolume", "ReplicationController"];
 const PLACES: ReadonlyMap<string, string> = new Map([
@@ -13,7 +13,7 @@ const pluralOf = (kind: string): string => (kind.endsWith("y") ? `${kind.slice(0
 
 /** Undefined for kinds that the page does not load. */
 export function pathOf(key: string): string | undefined {
-  const { kind, namespace, name } = namedBy(key);
+  const { kind, namespace, name } = parseSummaryKey(key);
   const group = PLACES.get(kind);
   if (!group) return undefined;
   const place = namespace ? `/namespaces/${encodeURIComponent(namespace)}` : "";
@@ -22,6 +22,6 @@ export function pathOf(key: string): string | undefined {
 
 /** `language`: of the answer. */
 export function whyPath(key: string, language: string): string {
-  const { kind, namespace, name } = namedBy(key);
+  const { kind, namespace, name } = parseSummaryKey(key);
   return `/mockube/why?${new URLSearchParams({ object: `${kind.toLowerCase()}/${name}`, ...(namespace ? { namespace } : {}), language })}`;
 }

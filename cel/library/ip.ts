@@ -7,7 +7,7 @@ import { invoke, isFailed } from "../evaluate/step.js";
 
 const sameBytes = (a: AddressBytes, b: AddressBytes): boolean => a.length === b.length && a.every((byte, i) => byte === b[i]);
 
-const textOf = (bytes: AddressBytes): string => (bytes.length === 4 ? bytes.join(".") : ipText({ bytes, is4: false, is4In6: false, leadingZeros: false }));
+const formatAddress = (bytes: AddressBytes): string => (bytes.length === 4 ? bytes.join(".") : ipText({ bytes, is4: false, is4In6: false, leadingZeros: false }));
 
 export class IP extends SpecialValue {
   readonly type = "net.IP";
@@ -22,7 +22,7 @@ export class IP extends SpecialValue {
   }
   /** The text for `string()`. */
   override toString(): string {
-    return textOf(this.bytes);
+    return formatAddress(this.bytes);
   }
 }
 
@@ -41,7 +41,7 @@ export class CIDR extends SpecialValue {
     return Math.ceil(this.length / 8);
   }
   override toString(): string {
-    return `${textOf(this.bytes)}/${this.length}`;
+    return `${formatAddress(this.bytes)}/${this.length}`;
   }
   contains(bytes: AddressBytes): boolean {
     return bytes.length === this.bytes.length && sameBytes(masked(bytes, this.length), masked(this.bytes, this.length));

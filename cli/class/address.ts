@@ -1,7 +1,7 @@
 /** Where a class listens, and how learners reach it. */
 import { isIP } from "node:net";
 import os from "node:os";
-import { isEverywhere } from "../../cluster/names.js";
+import { isUnspecifiedAddress } from "../../cluster/names.js";
 import { CliError } from "../errors.js";
 
 export interface ClassAddress {
@@ -24,7 +24,7 @@ export const isLocal = ({ host }: ClassAddress): boolean => isLoopback(host);
 
 /** Errors: CliError for an address that stands for all addresses, because no browser can open it. */
 export function addressOf(host: string, own = ownAddresses()): ClassAddress {
-  if (isEverywhere(host)) {
+  if (isUnspecifiedAddress(host)) {
     const choice = own.length > 0 ? `: --host ${own.join(", or --host ")}` : "";
     throw new CliError(`links need an address of this machine that learners can reach${choice}`);
   }

@@ -4,7 +4,7 @@ import { rm } from "node:fs/promises";
 import path from "node:path";
 import type { ClusterOptions } from "../../cluster/index.js";
 import { urlHost } from "../../cluster/names.js";
-import { createTurns } from "../../client/turns.js";
+import { createLimiter } from "../../client/turns.js";
 import { boardToken } from "../../ui/class/tokens.js";
 import { CliError } from "../errors.js";
 import { makeFolder } from "../folder.js";
@@ -94,7 +94,7 @@ export async function openClass({
   if (names.length === 0) throw new CliError("who learns? Say how many, as in --learners 30, or who, as in --names ana,ben");
   const all = learnersOf(names);
   const { lab, name } = await labOf(wantedLab, known, again);
-  const lesson: Lesson = { lab, language, inTurn: createTurns(CHECKS_AT_ONCE), preparing: createTurns(PREPARED_AT_ONCE) };
+  const lesson: Lesson = { lab, language, inTurn: createLimiter(CHECKS_AT_ONCE), preparing: createLimiter(PREPARED_AT_ONCE) };
   const ports = await portsFor(all, port, known, address.listen);
 
   const homes = path.join(folder, "homes");

@@ -1,6 +1,6 @@
 /** What learners get: files in the folder of the class, and lines on the teacher's terminal. */
 import path from "node:path";
-import { writeWhole } from "../../cluster/files.js";
+import { writeFileAtomic } from "../../cluster/files.js";
 import { oneLine } from "../../kinds/text.js";
 import type { Linked } from "./class.js";
 
@@ -18,7 +18,7 @@ export interface Handouts {
 export async function writeHandouts(folder: string, learners: readonly Linked[]): Promise<Handouts> {
   const links = path.join(folder, "links.txt");
   const kubeconfigs = path.join(folder, "kubeconfigs");
-  await writeWhole(links, `${table(learners).join("\n")}\n`);
-  await Promise.all(learners.map(({ id, kubeconfig }) => writeWhole(path.join(kubeconfigs, id), kubeconfig)));
+  await writeFileAtomic(links, `${table(learners).join("\n")}\n`);
+  await Promise.all(learners.map(({ id, kubeconfig }) => writeFileAtomic(path.join(kubeconfigs, id), kubeconfig)));
   return { links, kubeconfigs };
 }

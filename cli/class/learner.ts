@@ -1,7 +1,7 @@
 /** One learner: a cluster, the lab in it, and the page that shows both. */
 import path from "node:path";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
-import { kubeconfigText } from "../../cluster/kubeconfig/text.js";
+import { renderKubeconfig } from "../../cluster/kubeconfig/text.js";
 import { urlHost } from "../../cluster/names.js";
 import type { Kit, LearnerRow } from "../../ui/class/state.js";
 import { learnerToken } from "../../ui/class/tokens.js";
@@ -82,7 +82,7 @@ async function withLab(cluster: Cluster, token: string, { learner, folder, addre
     if (found) goesOn(found);
   };
   const unfollow = cluster.informers.informer(CONFIG_MAPS).handle({ add: look, update: look });
-  const kubeconfig = kubeconfigText({ server: `https://${urlHost(address.host)}:${cluster.port}`, ca: cluster.ca, token: cluster.token });
+  const kubeconfig = renderKubeconfig({ server: `https://${urlHost(address.host)}:${cluster.port}`, ca: cluster.ca, token: cluster.token });
   const pages = siteOfCluster(cluster, {
     ...labRoutes({ session, terminal: laptop !== undefined, onChecked: (missing) => notebook.change((notes, now) => recordCheck(notes, missing, now)) }),
     "GET kit": async (): Promise<Kit> => ({

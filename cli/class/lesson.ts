@@ -2,7 +2,7 @@
 import { readdir, readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import type { Cluster } from "../../cluster/index.js";
-import type { InTurn } from "../../client/turns.js";
+import type { Limiter } from "../../client/turns.js";
 import { decodeText } from "../../kinds/text.js";
 import type { Kit } from "../../ui/class/state.js";
 import { connect } from "../api.js";
@@ -15,9 +15,9 @@ export interface Lesson {
   readonly lab: Lab;
   readonly language: string;
   /** Limits how many checks run at once, because they run on the teacher's machine. */
-  readonly inTurn: InTurn;
+  readonly inTurn: Limiter;
   /** The same for the commands that prepare the first step. */
-  readonly preparing: InTurn;
+  readonly preparing: Limiter;
 }
 
 /** Keeps a number from the cluster within the bounds of the lab, because learners can change it. */

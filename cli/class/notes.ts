@@ -1,7 +1,7 @@
 /** What the board shows of a learner. Pure, apart from the file that keeps it. */
 import { readFile } from "node:fs/promises";
-import { writeWhole } from "../../cluster/files.js";
-import { createTurns } from "../../client/turns.js";
+import { writeFileAtomic } from "../../cluster/files.js";
+import { createLimiter } from "../../client/turns.js";
 import type { LearnerRow } from "../../ui/class/state.js";
 
 export interface LearnerNotes extends Pick<LearnerRow, "step" | "missing" | "vain" | "hasCome"> {
@@ -35,7 +35,7 @@ interface Notebook {
 
 /** Time in which the class did not run does not count as a learner's delay. */
 export async function openNotebook(file: string): Promise<Notebook> {
-  const inTurn = createTurns();
+  const inTurn = createLimiter();
   const kept = await readFile(file, "utf8")
     .then((text) => JSON.parse(text) as LearnerNotes)
     .catch(() => undefined);
@@ -50,7 +50,7 @@ export async function openNotebook(file: string): Promise<Notebook> {
       if (next === notes) return;
       notes = next;
       // the board works without the file
-      last = inTurn(() => writeWhole(file, JSON.stringify(next))).catch(() => {});
+      last = inTurn(() => writeFileAtomic(file, JSON.stringify(next))).catch(() => {});
     },
     close: () => last,
   };

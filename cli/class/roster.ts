@@ -1,7 +1,7 @@
 /** What stays the same when a class restarts, so that links and kubeconfigs stay valid. Tokens and certificates of the clusters are in their own folders. */
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { writeWhole } from "../../cluster/files.js";
+import { writeFileAtomic } from "../../cluster/files.js";
 import { CliError } from "../errors.js";
 
 export interface Roster {
@@ -33,4 +33,4 @@ export async function readRoster(folder: string): Promise<Roster | undefined> {
   }
 }
 
-export const writeRoster = (folder: string, roster: Roster): Promise<void> => writeWhole(fileOf(folder), `${JSON.stringify(roster, undefined, 2)}\n`);
+export const writeRoster = (folder: string, roster: Roster): Promise<void> => writeFileAtomic(fileOf(folder), `${JSON.stringify(roster, undefined, 2)}\n`);

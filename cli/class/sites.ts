@@ -2,7 +2,7 @@
  * Which pages a token opens: the teacher's opens the board and every page, a learner's only the learner's own. Without a token there is the door, which exchanges
  * a code for a token.
  */
-import { required } from "../../server/http/control.js";
+import { requiredParameter } from "../../server/http/control.js";
 import type { DoorAnswer } from "../../ui/class/state.js";
 import { visitToken } from "../../ui/class/tokens.js";
 import { type PageSite, type SiteFinder, sitesBy } from "../page/server.js";
@@ -31,7 +31,7 @@ export function finderOf({ token, board, learners, codes }: ClassSites): SiteFin
       "POST door": (query): DoorAnswer => {
         const waitMs = guard.waitFor(address);
         if (waitMs > 0) return { waitMs };
-        const found = codes.get(readCode(required(query, "code")));
+        const found = codes.get(readCode(requiredParameter(query, "code")));
         if (found === undefined) guard.blame(address);
         return found === undefined ? {} : { token: found };
       },

@@ -28,7 +28,7 @@ Examples:
 async function exportCluster(folder: string, flags: ExportFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   await mustBeMockube(api, `mockube record ${folder}`);
-  const { exportTo, wireTo } = await import("../../cluster/data/index.js");
+  const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/data/index.js");
   const wire = wireTo(api.access);
   try {
     print(...describeExport(await exportTo(folder, wire, { all: flags.all })));

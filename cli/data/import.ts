@@ -29,7 +29,7 @@ Examples:
 async function importCluster(paths: readonly string[], flags: ImportFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   await mustBeMockube(api, `kubectl apply -R -f ${paths[0]}`);
-  const { importInto, readObjects, readPath, wireTo } = await import("../../cluster/data/index.js");
+  const { importInto, readObjects, readPath, createJsonApiClient: wireTo } = await import("../../cluster/data/index.js");
   const found = [];
   for (const path of paths) found.push(path === "-" ? await readObjects(await input(), "standard input") : await readPath(path));
   const wire = wireTo(api.access);

@@ -42,7 +42,7 @@ async function record(folder: string, flags: RecordFlags): Promise<void> {
   const access = await readKubeconfig(files, flags.context).catch((error: Error) => {
     throw about(`${files.join(", ")} cannot be read as a kubeconfig`, error);
   });
-  const { exportTo, wireTo } = await import("../../cluster/data/index.js");
+  const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/data/index.js");
   const wire = wireTo(access);
   try {
     const done = await exportTo(folder, wire, { all: flags.all, secrets: flags.secrets === true, namespaces: flags.namespace });

@@ -1,9 +1,9 @@
-import type { Exported } from "../../cluster/data/index.js";
+import type { ExportResult } from "../../cluster/data/index.js";
 
 export const formatCount = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
 
 /** What an export has done, one line for each thing. */
-export function describeExport({ files, changed, removed, kept, unread }: Exported): readonly string[] {
+export function describeExport({ files, changed, removed, kept, unread }: ExportResult): readonly string[] {
   return [
     `${formatCount(files, "object")}: ${formatCount(changed, "file")} written, ${removed} removed`,
     ...kept.map((place) => `kept ${place}: its object is gone, but somebody has changed the file`),

@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import type { DnsQuery } from "../../cluster/control/dnsquery.js";
+import type { DnsQueryResult } from "../../cluster/control/dnsquery.js";
 import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "../api.js";
 import { dim, print, printJson } from "../print.js";
 
@@ -34,17 +34,17 @@ Examples:
 async function doQuery(name: string, type: string, flags: QueryFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   const query = new URLSearchParams({ name, type, from: flags.from ?? api.namespace });
-  const found = (await requireSuccess(api.ask("GET", `/mockube/dns/query?${query}`))) as DnsQuery;
+  const found = (await requireSuccess(api.ask("GET", `/mockube/dns/query?${query}`))) as DnsQueryResult;
   if (flags.output === "json") printJson(JSON.stringify(found, undefined, 2));
   else print(...formatDnsQuery(found));
   if (found.answers.length === 0) process.exitCode = 1;
 }
 
 /** The answer as text for a terminal. */
-export function formatDnsQuery({ from, tried, answers, additionals, plugin, rule, objects }: DnsQuery): readonly string[] {
+export function formatDnsQuery({ from, tried, answers, additionals, plugin, rule, objects }: DnsQueryResult): readonly string[] {
   const title = (text: string): string => dim(text.padEnd(9));
   const lines = (name: string, list: readonly string[]): string[] => list.map((line, i) => `${title(i === 0 ? name : "")}${line}`);
-  const outcome = ({ rcode, records }: DnsQuery["tried"][number]): string =>
+  const outcome = ({ rcode, records }: DnsQueryResult["tried"][number]): string =>
     records > 0 ? `${records} record${records === 1 ? "" : "s"}` : rcode === "NOERROR" ? "nothing of this type" : rcode;
   return [
     ...lines("from", [`${from.pod ? `pod ${from.namespace}/${from.pod}` : `namespace ${from.namespace}`}, ndots:${from.ndots}`]),

@@ -7,7 +7,7 @@ import type { Socket } from "node:net";
 import path from "node:path";
 import { releaseOf } from "../../kinds/releases/index.js";
 import { print, tell } from "../print.js";
-import { ArgumentError, type EnvtestFlags, listOf, readArguments, textOf } from "./arguments.js";
+import { ArgumentError, type EnvtestFlags, listOf, readArguments, getFlagValue } from "./arguments.js";
 import { PROTOCOL } from "./etcd.js";
 import { klogError } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
@@ -29,7 +29,7 @@ export async function runApiServer(words: readonly string[]): Promise<void> {
   if (given.has("version")) return void print(`Kubernetes ${releaseOf(kubernetesVersion()).gitVersion}`);
   const etcd = listOf(given, "etcd-servers")?.[0];
   if (!etcd) return end(klogError("--etcd-servers must be specified"));
-  const certDir = textOf(given, "cert-dir");
+  const certDir = getFlagValue(given, "cert-dir");
   const folders = certDir ? [path.resolve(certDir)] : [];
   try {
     stand(await connect(etcd), words, folders);

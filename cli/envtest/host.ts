@@ -2,12 +2,12 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import path from "node:path";
-import { chosenControllers } from "../../cluster/controllernames.js";
+import { createControllerFilter } from "../../cluster/controllernames.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
-import type { Log } from "../../controllers/runtime/types.js";
+import type { Logger } from "../../controllers/runtime/types.js";
 import { type AuditLog, auditLog } from "../audit.js";
 import { names } from "../flags.js";
-import { readArguments, textOf } from "./arguments.js";
+import { readArguments, getFlagValue } from "./arguments.js";
 import type { Etcd } from "./etcd.js";
 import { klogError, klogLine } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
@@ -67,18 +67,18 @@ async function run(connection: Socket, { words, cwd, controllers, kubernetesVers
   let audit: AuditLog | undefined;
   try {
     const given = readArguments(words);
-    const certDir = textOf(given, "cert-dir");
+    const certDir = getFlagValue(given, "cert-dir");
     if (certDir) folders.add(path.resolve(cwd, certDir));
     say(connection, { folders: [...folders] });
     const wanted = controllers ? names(controllers) : false;
-    const verbosity = Number(textOf(given, "v") ?? 0);
+    const verbosity = Number(getFlagValue(given, "v") ?? 0);
     const auditFlags = auditFlagsOf(given, cwd);
     const log = logOf(verbosity, (stderr) => say(connection, { stderr }));
     audit = auditFlags && (await auditLog(auditFlags, (line) => log.warn({}, line)));
     cluster = await startCluster({
       state: path.join(dataDir, STATE),
       environment: "none",
-      nodes: chosenControllers(wanted)("kubelet") ? 1 : 0,
+      nodes: createControllerFilter(wanted)("kubelet") ? 1 : 0,
       dnsPort: false,
       webhooks: "strict",
       controllers: wanted,
@@ -99,7 +99,7 @@ async function run(connection: Socket, { words, cwd, controllers, kubernetesVers
 }
 
 /** Errors are always logged; `--v` sets the level for the rest. */
-function logOf(verbosity: number, write: (text: string) => void): Log {
+function logOf(verbosity: number, write: (text: string) => void): Logger {
   const line = (severity: "I" | "W" | "E", from: number) => (fields: object, message: string) => {
     if (verbosity < from) return;
     const more = Object.entries(fields).map(([name, value]) => ` ${name}=${JSON.stringify(value)}`);

@@ -5,31 +5,31 @@ import { AUTHORIZATION_MODES, type AuthorizationMode } from "../../cluster/optio
 import { parseCIDRSloppy } from "../../apimachinery/ip.js";
 import { readTokenFile } from "../../server/auth/tokenfile.js";
 import { FLAGS } from "../../server/http/flags.js";
-import { checkSwitches } from "../../server/pipeline/admission/switches.js";
+import { validatePluginFlags } from "../../server/pipeline/admission/switches.js";
 import { admissionSettings } from "../admission.js";
 import type { AuditFlags } from "../audit.js";
-import { type EnvtestFlags, listOf, textOf } from "./arguments.js";
+import { type EnvtestFlags, listOf, getFlagValue } from "./arguments.js";
 
 /** The options of a cluster for those flags of kube-apiserver that have an effect. Relative paths start at `cwd`. Throws an Error in kube-apiserver's words. */
 export async function optionsOf(given: EnvtestFlags, cwd: string): Promise<ClusterOptions> {
   const file = (name: string): string | undefined => {
-    const value = textOf(given, name);
+    const value = getFlagValue(given, name);
     return value ? path.resolve(cwd, value) : undefined;
   };
   const admission = { enable: listOf(given, "enable-admission-plugins"), disable: listOf(given, "disable-admission-plugins") };
   const tokenFile = file("token-auth-file");
-  const port = Number(textOf(given, "secure-port") ?? FLAGS["secure-port"]);
+  const port = Number(getFlagValue(given, "secure-port") ?? FLAGS["secure-port"]);
   const modes = listOf(given, "authorization-mode") ?? ["AlwaysAllow"];
   complain([
     ...(port >= 1 && port <= 65535 ? [] : [`--secure-port ${port} must be between 1 and 65535, inclusive. It cannot be turned off with 0`]),
     ...modes.filter((mode) => !MODES.includes(mode)).map((mode) => `authorization-mode ${JSON.stringify(mode)} is not a valid mode`),
-    ...checkSwitches(admission),
+    ...validatePluginFlags(admission),
   ]);
   return {
-    host: textOf(given, "bind-address") ?? "127.0.0.1",
+    host: getFlagValue(given, "bind-address") ?? "127.0.0.1",
     port,
     certificate: certificateOf(file("tls-cert-file"), file("tls-private-key-file"), file("cert-dir")),
-    serviceClusterIPRange: rangeOf((textOf(given, "service-cluster-ip-range") || "10.0.0.0/24").split(",")),
+    serviceClusterIPRange: rangeOf((getFlagValue(given, "service-cluster-ip-range") || "10.0.0.0/24").split(",")),
     authorization: authorizationOf(modes),
     tokens: tokenFile ? readTokenFile(readFileSync(tokenFile), tokenFile) : undefined,
     admission: await admissionSettings(file("admission-control-config-file"), admission),
@@ -37,7 +37,7 @@ export async function optionsOf(given: EnvtestFlags, cwd: string): Promise<Clust
     serviceAccountIssuer: given.get("service-account-issuer"),
     serviceAccountKeyFile: given.get("service-account-key-file")?.map((name) => path.resolve(cwd, name)),
     serviceAccountSigningKeyFile: file("service-account-signing-key-file"),
-    serviceAccountJwksUri: textOf(given, "service-account-jwks-uri") || undefined,
+    serviceAccountJwksUri: getFlagValue(given, "service-account-jwks-uri") || undefined,
     apiAudiences: listOf(given, "api-audiences"),
     flags: Object.fromEntries([...given].map(([name, values]) => [name, FLAGS[name].startsWith("[") ? `[${values.join(",")}]` : (values.at(-1) ?? "")])),
   };
@@ -45,9 +45,9 @@ export async function optionsOf(given: EnvtestFlags, cwd: string): Promise<Clust
 
 /** The flags of the audit log. kube-apiserver writes none without a policy. */
 export function auditFlagsOf(given: EnvtestFlags, cwd: string): AuditFlags | undefined {
-  const [log, policy] = [textOf(given, "audit-log-path"), textOf(given, "audit-policy-file")];
+  const [log, policy] = [getFlagValue(given, "audit-log-path"), getFlagValue(given, "audit-policy-file")];
   if (!log || !policy) return undefined;
-  const value = (name: string): string => textOf(given, name) ?? FLAGS[name];
+  const value = (name: string): string => getFlagValue(given, name) ?? FLAGS[name];
   return {
     auditLogPath: log === "-" ? log : path.resolve(cwd, log),
     auditPolicyFile: path.resolve(cwd, policy),

@@ -1,6 +1,6 @@
 /** Runs the commands of labs in a shell, as a learner would type them. */
 import { type ChildProcess, spawn } from "node:child_process";
-import type { InTurn } from "../../client/turns.js";
+import type { Limiter } from "../../client/turns.js";
 
 /** What came of a command. */
 export interface Ran {
@@ -16,7 +16,7 @@ export interface CommandEnvironment {
   readonly folder: string;
   readonly env: NodeJS.ProcessEnv;
   /** Limits how many checks and preparations run at once, where many learners share a machine. */
-  readonly inTurn?: InTurn;
+  readonly inTurn?: Limiter;
 }
 
 export const inTurnAt = <T>({ inTurn }: CommandEnvironment, work: () => Promise<T>): Promise<T> => (inTurn ? inTurn(work) : work());

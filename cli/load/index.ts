@@ -65,7 +65,7 @@ const REFRESH_MS = 250;
 
 /** Returns how many requests have failed. */
 async function run(api: ClusterApi, { clean = false, json }: LoadRunFlags, open: (target: LoadTarget) => Promise<LoadSource>): Promise<number> {
-  const { remoteServer } = await import("../../cluster/remote.js");
+  const { createTransport: remoteServer } = await import("../../cluster/remote.js");
   const { formatSummary, LoadReport } = await import("./report.js");
   const { play } = await import("./player.js");
   const { watchPods } = await import("./podwatch.js");

@@ -1,6 +1,6 @@
 /** Finds and deletes what `mockube load` has made, and nothing else. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { pathOf, type ResourceDescription } from "../../cluster/data/resources.js";
+import { collectionPath, type ResourceDescription } from "../../cluster/data/resources.js";
 import type { ClusterApi } from "../api.js";
 import { CliError } from "../errors.js";
 import { LOAD_LABEL } from "./description.js";
@@ -18,9 +18,9 @@ export const NAMESPACES: ResourceDescription = { apiVersion: "v1", kind: "Namesp
 export async function ownedBy(api: ClusterApi, name: string, resources: readonly ResourceDescription[]): Promise<OwnedObject[]> {
   const found: OwnedObject[] = [];
   for (const resource of [NAMESPACES, ...resources.filter(({ namespaced, name }) => !namespaced && name !== NAMESPACES.name)]) {
-    const { code, body } = await api.ask("GET", `${pathOf(resource)}?labelSelector=${encodeURIComponent(`${LOAD_LABEL}=${name}`)}`);
+    const { code, body } = await api.ask("GET", `${collectionPath(resource)}?labelSelector=${encodeURIComponent(`${LOAD_LABEL}=${name}`)}`);
     if (code !== 200) throw new CliError(body.message);
-    for (const { metadata } of body.items ?? []) found.push({ path: `${pathOf(resource)}/${encodeURIComponent(metadata.name)}`, uid: metadata.uid });
+    for (const { metadata } of body.items ?? []) found.push({ path: `${collectionPath(resource)}/${encodeURIComponent(metadata.name)}`, uid: metadata.uid });
   }
   return found;
 }
@@ -49,14 +49,14 @@ const ACCOUNT_MS = 5000;
 
 /** Makes a namespace, and waits until pods can be made in it. Undefined if there is one with this name. */
 export async function makeNamespace(api: ClusterApi, name: string, load: string): Promise<OwnedObject | undefined> {
-  const { code, body } = await api.ask("POST", pathOf(NAMESPACES), {
+  const { code, body } = await api.ask("POST", collectionPath(NAMESPACES), {
     apiVersion: "v1",
     kind: "Namespace",
     metadata: { name, labels: { [LOAD_LABEL]: load } },
   });
   if (code === 409) return undefined;
   if (code >= 300) throw new CliError(body.message);
-  const path = `${pathOf(NAMESPACES)}/${name}`;
+  const path = `${collectionPath(NAMESPACES)}/${name}`;
   const began = performance.now();
   while (performance.now() - began < ACCOUNT_MS && (await api.ask("GET", `${path}/serviceaccounts/default`)).code === 404) await sleep(50);
   return { path, uid: body.metadata.uid };

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import type { Remote } from "../../cluster/remote.js";
+import type { RestTransport } from "../../cluster/remote.js";
 import type { LoadReport } from "./report.js";
 import type { LoadRequest } from "./request.js";
 
@@ -11,7 +11,7 @@ const PATIENCE_MS = 70_000;
 const REQUESTS_PER_TURN = 1000;
 
 interface Playing {
-  readonly server: Remote;
+  readonly server: RestTransport;
   readonly report: LoadReport;
   /** Ends the run: requests that are sent are still answered. */
   readonly signal: AbortSignal;
@@ -68,7 +68,7 @@ async function send(request: LoadRequest, { server, report, created }: Playing, 
   const began = performance.now();
   try {
     const headers = { accept: "application/json", "user-agent": "mockube-load", ...(type && { "content-type": type }) };
-    const response = await server.ask(method, path, { headers, body, patience: PATIENCE_MS });
+    const response = await server.request(method, path, { headers, body, timeoutMs: PATIENCE_MS });
     const code = response.statusCode ?? 0;
     const isNeeded = code >= 300 || (code === 201 && creates && created !== undefined);
     const chunks: Buffer[] = [];

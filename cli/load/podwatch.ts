@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Remote } from "../../cluster/remote.js";
+import type { RestTransport } from "../../cluster/remote.js";
 import type { ClusterApi } from "../api.js";
 import { PodTimes } from "./podtimes.js";
 
@@ -19,7 +19,7 @@ const STUCK_MS = 30_000;
 const RETRY_MS = 1000;
 
 /** Watches the new pods in these namespaces. Undefined if the user may not list the pods of the cluster. */
-export async function watchPods(api: ClusterApi, server: Remote, namespaces: ReadonlySet<string>): Promise<PodWatch | undefined> {
+export async function watchPods(api: ClusterApi, server: RestTransport, namespaces: ReadonlySet<string>): Promise<PodWatch | undefined> {
   const times = new PodTimes();
   let heard = performance.now();
   let isOpen = true;
@@ -30,7 +30,7 @@ export async function watchPods(api: ClusterApi, server: Remote, namespaces: Rea
   };
   /** Watches from this version on. Returns the last version that was seen; undefined if the server no longer has it. */
   const follow = async (from: string): Promise<string | undefined> => {
-    const response = await server.ask("GET", `${PODS}?watch=true&allowWatchBookmarks=true&resourceVersion=${from}`);
+    const response = await server.request("GET", `${PODS}?watch=true&allowWatchBookmarks=true&resourceVersion=${from}`);
     close = () => void response.destroy();
     let version = from;
     for await (const line of createInterface({ input: response })) {

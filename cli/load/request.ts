@@ -1,7 +1,7 @@
 /** Makes a request to the API of each step of a plan. Pure. */
 import { jsonText } from "../../apimachinery/exact.js";
 import { isBuiltIn } from "../../cluster/data/groups.js";
-import { pathOf, type ResourceDescription } from "../../cluster/data/resources.js";
+import { collectionPath, type ResourceDescription } from "../../cluster/data/resources.js";
 import type { LoadStep } from "./plan.js";
 
 export interface LoadRequest {
@@ -28,7 +28,7 @@ export const STRATEGIC_PATCH = "application/strategic-merge-patch+json";
 
 export function requestOf({ at, verb, objects, name, body }: LoadStep, resource: ResourceDescription, namespace: string): LoadRequest {
   const place = resource.namespaced ? namespace : "";
-  const all = pathOf(resource, place);
+  const all = collectionPath(resource, place);
   const object = `${all}/${encodeURIComponent(name)}`;
   const common = { at, verb, resource: resource.name, object, namespace: place || undefined, creates: verb === "create", follows: verb !== "create" };
   if (verb === "delete") {

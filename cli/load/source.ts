@@ -1,5 +1,5 @@
 /** Where the requests of a run come from, and what they need in the cluster. */
-import { resourcesIn, type ResourceDescription } from "../../cluster/data/resources.js";
+import { discoverResources, type ResourceDescription } from "../../cluster/data/resources.js";
 import { type ClusterApi, requireSuccess } from "../api.js";
 import { CliError } from "../errors.js";
 import type { LoadDescription } from "./description.js";
@@ -66,7 +66,7 @@ async function resourcesOf({ objects }: LoadDescription, api: ClusterApi): Promi
   const found = new Map<object, ResourceDescription>();
   for (const one of objects) {
     const { apiVersion, kind } = one;
-    const all = versions.get(apiVersion) ?? resourcesIn(discovery, apiVersion);
+    const all = versions.get(apiVersion) ?? discoverResources(discovery, apiVersion);
     versions.set(apiVersion, all);
     const resource = (await all).find((resource) => resource.kind === kind);
     if (!resource) throw new CliError(`${api.access.url} has no kind ${kind} in ${apiVersion}`);

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { NodePool } from "../../cluster/index.js";
-import { IMAGES, PACES } from "../../cluster/options.js";
+import { IMAGE_MODES, PACES } from "../../cluster/options.js";
 import type { Taint } from "../../kinds/schema/api/core.v1.js";
 import { DEFAULT_STATE, number, SHORTEST_STOP_MS } from "../flags.js";
 import { giveBackWhenIdle } from "../idle.js";
@@ -28,7 +28,7 @@ interface NodesFlags extends ImageFlags {
   readonly storageClass: string;
   readonly state: string;
   readonly pace: (typeof PACES)[number];
-  readonly images: (typeof IMAGES)[number];
+  readonly images: (typeof IMAGE_MODES)[number];
   readonly remove?: boolean;
   readonly yes?: boolean;
   readonly logLevel: string;
@@ -59,7 +59,7 @@ export const nodesCommand = (): Command =>
     .addOption(new Option("--pace <name>", "how long simulated steps take").choices([...PACES]).default("brisk"))
     .addOption(
       new Option("--images <which>", "any: every image exists and runs. known: a version that never existed cannot be pulled")
-        .choices([...IMAGES])
+        .choices([...IMAGE_MODES])
         .default("known"),
     )
     .option("--remove", "remove all simulated nodes from the cluster, and end")

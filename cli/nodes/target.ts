@@ -40,7 +40,7 @@ export async function mustAgreeWith({ access, nodes }: NodesTarget, hasAgreed: b
 
 /** Deletes the Node objects. The cluster's controllers do the rest. Returns how many there were. */
 export async function removeNodes({ ask, nodes }: NodesTarget): Promise<number> {
-  const [{ isSimulated }, { forAll }] = await Promise.all([import("../../cluster/nodes/simulated.js"), import("../../controllers/runtime/atonce.js")]);
+  const [{ isSimulated }, { forEachConcurrently: forAll }] = await Promise.all([import("../../cluster/nodes/simulated.js"), import("../../controllers/runtime/atonce.js")]);
   const ours = nodes.filter(isSimulated);
   await forAll(ours, async ({ metadata }) => {
     const { code, body } = await ask("DELETE", `${NODES}/${metadata.name}`);

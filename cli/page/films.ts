@@ -2,7 +2,7 @@
 import { Readable } from "node:stream";
 import type { Cluster } from "../../cluster/index.js";
 import { type FilmChange, Film } from "../../ui/film/film.js";
-import { keyOfGlimpse } from "../../ui/film/glimpse.js";
+import { summaryKey } from "../../ui/film/glimpse.js";
 import { SEEN } from "./glimpse.js";
 
 /** The most that a page may leave unread. A page that is disconnected connects again. */
@@ -39,7 +39,7 @@ export function follow({ informers }: Pick<Cluster, "informers">): FilmStream {
   const handlers = SEEN.map(({ resource, glimpse }) => {
     const see = (object: Parameters<typeof glimpse>[0]): void => {
       const now = glimpse(object);
-      const [key, text] = [keyOfGlimpse(now), JSON.stringify(now)];
+      const [key, text] = [summaryKey(now), JSON.stringify(now)];
       if (texts.get(key) === text) return;
       texts.set(key, text);
       note({ at: Date.now(), key, now });
@@ -48,7 +48,7 @@ export function follow({ informers }: Pick<Cluster, "informers">): FilmStream {
       add: see,
       update: see,
       delete(object) {
-        const key = keyOfGlimpse(glimpse(object));
+        const key = summaryKey(glimpse(object));
         texts.delete(key);
         note({ at: Date.now(), key });
       },

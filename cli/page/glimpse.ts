@@ -19,9 +19,9 @@ import { REVISION } from "../../controllers/deployment/annotations.js";
 import type { IngressBackend, IngressSpec, NetworkPolicyPort, NetworkPolicySpec } from "../../kinds/schema/api/networking.v1.js";
 import { podSummary } from "../../kinds/core/pod/printer.js";
 import { isStopped } from "../../kubelet/node/status.js";
-import { type Glimpse, keyOf, type WorkloadGlimpse, type GlimpseBase } from "../../ui/film/glimpse.js";
+import { type ObjectSummary, keyOf, type WorkloadSummary, type SummaryBase } from "../../ui/film/glimpse.js";
 
-function commonOf({ metadata }: KubeObject): GlimpseBase {
+function summarizeMetadata({ metadata }: KubeObject): SummaryBase {
   const { namespace = "", name = "", ownerReferences = [], deletionTimestamp } = metadata;
   const owner = ownerReferences.find(({ controller }) => controller);
   return {
@@ -41,13 +41,13 @@ const claimsOf = (pod: KubeObject): string[] =>
     return volume.ephemeral ? `${pod.metadata.name}-${volume.name}` : [];
   });
 
-function podGlimpse(pod: KubeObject): Glimpse {
+function summarizePod(pod: KubeObject): ObjectSummary {
   const { status } = podSummary(pod, { now: 0 });
   const { hostname, subdomain, nodeName, containers = [], initContainers = [] } = pod.spec ?? {};
   const names = [...containers, ...initContainers].map(({ name }: { name: string }) => name);
   const { phase, podIP, containerStatuses = [] } = pod.status ?? {};
   return {
-    ...commonOf(pod),
+    ...summarizeMetadata(pod),
     kind: "Pod",
     status,
     ready: isTrue(pod, "Ready"),
@@ -63,18 +63,18 @@ function podGlimpse(pod: KubeObject): Glimpse {
 }
 
 const workload =
-  (kind: WorkloadGlimpse["kind"], counts: (object: KubeObject) => Omit<WorkloadGlimpse, keyof GlimpseBase | "kind">) =>
-  (object: KubeObject): Glimpse => {
+  (kind: WorkloadSummary["kind"], counts: (object: KubeObject) => Omit<WorkloadSummary, keyof SummaryBase | "kind">) =>
+  (object: KubeObject): ObjectSummary => {
     const { labels } = (object.spec?.jobTemplate?.spec ?? object.spec)?.template?.metadata ?? {};
-    return { ...commonOf(object), kind, ...counts(object), ...(labels ? { labels } : {}) };
+    return { ...summarizeMetadata(object), kind, ...counts(object), ...(labels ? { labels } : {}) };
   };
 
 const replicas = ({ spec, status }: KubeObject) => ({ wanted: spec?.replicas ?? 1, ready: status?.readyReplicas ?? 0 });
 
-function endpointsGlimpse(slice: KubeObject): Glimpse {
+function summarizeEndpoints(slice: KubeObject): ObjectSummary {
   const answers = (slice.endpoints ?? []) as { addresses: string[]; conditions?: { ready?: boolean }; targetRef?: { kind?: string; name?: string } }[];
   return {
-    ...commonOf(slice),
+    ...summarizeMetadata(slice),
     kind: "EndpointSlice",
     service: slice.metadata.labels?.["kubernetes.io/service-name"] ?? "",
     answers: answers.map(({ addresses, conditions, targetRef }) => ({
@@ -85,11 +85,11 @@ function endpointsGlimpse(slice: KubeObject): Glimpse {
   };
 }
 
-function ingressGlimpse(ingress: KubeObject): Glimpse {
+function summarizeIngress(ingress: KubeObject): ObjectSummary {
   const { defaultBackend, rules = [] }: IngressSpec = ingress.spec ?? {};
   const route = (from: string, { service }: IngressBackend) => ({ from, service: service?.name, port: service?.port?.name || service?.port?.number });
   return {
-    ...commonOf(ingress),
+    ...summarizeMetadata(ingress),
     kind: "Ingress",
     routes: [
       ...rules.flatMap(({ host, http }) => (http?.paths ?? []).map(({ path, backend }) => route(`${host || "*"}${path || "/"}`, backend))),
@@ -100,17 +100,17 @@ function ingressGlimpse(ingress: KubeObject): Glimpse {
 
 const portsOf = ({ port = "", endPort, protocol = "TCP" }: NetworkPolicyPort): string => `${port}${endPort ? `-${endPort}` : ""}/${protocol}`;
 
-function policyGlimpse(policy: KubeObject): Glimpse {
+function summarizePolicy(policy: KubeObject): ObjectSummary {
   const { podSelector = {}, policyTypes = ["Ingress"], ingress = [] }: NetworkPolicySpec = policy.spec ?? {};
   // an empty list of peers allows all connections, as a missing one does
   const rules = ingress.map(({ from, ports = [] }) => ({ from: from?.length ? from : undefined, ports: ports.map(portsOf) }));
-  return { ...commonOf(policy), kind: "NetworkPolicy", pods: podSelector, ...(policyTypes.includes("Ingress") ? { ingress: rules } : {}) };
+  return { ...summarizeMetadata(policy), kind: "NetworkPolicy", pods: podSelector, ...(policyTypes.includes("Ingress") ? { ingress: rules } : {}) };
 }
 
-function eventGlimpse(event: KubeObject): Glimpse {
+function summarizeEvent(event: KubeObject): ObjectSummary {
   const { involvedObject = {}, type, reason = "", message = "", count, series, lastTimestamp, eventTime, metadata } = event;
   return {
-    ...commonOf(event),
+    ...summarizeMetadata(event),
     kind: "Event",
     about: keyOf(involvedObject.kind ?? "", involvedObject.namespace ?? "", involvedObject.name ?? ""),
     ...(type === "Warning" ? { warning: true } : {}),
@@ -124,18 +124,18 @@ function eventGlimpse(event: KubeObject): Glimpse {
 const portText = ({ port, protocol }: { port: number; protocol?: string }): string => `${port}/${protocol ?? "TCP"}`;
 
 /** The resources that the page shows, and how each object is reduced. */
-export const SEEN: readonly { readonly resource: ResourceRef; readonly glimpse: (object: KubeObject) => Glimpse }[] = [
+export const SEEN: readonly { readonly resource: ResourceRef; readonly glimpse: (object: KubeObject) => ObjectSummary }[] = [
   {
     resource: NODES,
     glimpse: (node) => ({
-      ...commonOf(node),
+      ...summarizeMetadata(node),
       kind: "Node",
       ready: isTrue(node, "Ready"),
       ...(isStopped(node) ? { stopped: true } : {}),
       ...(node.spec?.unschedulable ? { cordoned: true } : {}),
     }),
   },
-  { resource: PODS, glimpse: podGlimpse },
+  { resource: PODS, glimpse: summarizePod },
   {
     resource: STATEFUL_SETS,
     glimpse: workload("StatefulSet", (set) => ({
@@ -159,7 +159,7 @@ export const SEEN: readonly { readonly resource: ResourceRef; readonly glimpse: 
   {
     resource: CLAIMS,
     glimpse: (claim) => ({
-      ...commonOf(claim),
+      ...summarizeMetadata(claim),
       kind: "PersistentVolumeClaim",
       status: claim.status?.phase ?? "",
       volume: claim.spec?.volumeName || undefined,
@@ -173,7 +173,7 @@ export const SEEN: readonly { readonly resource: ResourceRef; readonly glimpse: 
       const { capacity, claimRef } = volume.spec ?? {};
       const claim = claimRef ? { claim: keyOf("PersistentVolumeClaim", claimRef.namespace ?? "", claimRef.name ?? "") } : {};
       return {
-        ...commonOf(volume),
+        ...summarizeMetadata(volume),
         kind: "PersistentVolume",
         status: volume.status?.phase ?? "",
         size: capacity?.storage,
@@ -184,19 +184,19 @@ export const SEEN: readonly { readonly resource: ResourceRef; readonly glimpse: 
   },
   {
     resource: { group: "storage.k8s.io", version: "v1", resource: "storageclasses" },
-    glimpse: (one) => ({ ...commonOf(one), kind: "StorageClass", ...(one.volumeBindingMode === "WaitForFirstConsumer" ? { waitsForPod: true } : {}) }),
+    glimpse: (one) => ({ ...summarizeMetadata(one), kind: "StorageClass", ...(one.volumeBindingMode === "WaitForFirstConsumer" ? { waitsForPod: true } : {}) }),
   },
   {
     resource: { group: "", version: "v1", resource: "services" },
     glimpse: (service) => {
       const { clusterIP, type = "ClusterIP", ports = [], selector } = service.spec ?? {};
       const ip = clusterIP === "None" ? undefined : clusterIP || undefined;
-      return { ...commonOf(service), kind: "Service", ip, type, ports: ports.map(portText), ...(selector ? { selector } : {}) };
+      return { ...summarizeMetadata(service), kind: "Service", ip, type, ports: ports.map(portText), ...(selector ? { selector } : {}) };
     },
   },
-  { resource: { group: "networking.k8s.io", version: "v1", resource: "ingresses" }, glimpse: ingressGlimpse },
-  { resource: { group: "networking.k8s.io", version: "v1", resource: "networkpolicies" }, glimpse: policyGlimpse },
-  { resource: NAMESPACES, glimpse: (one) => ({ ...commonOf(one), kind: "Namespace", labels: one.metadata.labels }) },
-  { resource: { group: "discovery.k8s.io", version: "v1", resource: "endpointslices" }, glimpse: endpointsGlimpse },
-  { resource: EVENTS, glimpse: eventGlimpse },
+  { resource: { group: "networking.k8s.io", version: "v1", resource: "ingresses" }, glimpse: summarizeIngress },
+  { resource: { group: "networking.k8s.io", version: "v1", resource: "networkpolicies" }, glimpse: summarizePolicy },
+  { resource: NAMESPACES, glimpse: (one) => ({ ...summarizeMetadata(one), kind: "Namespace", labels: one.metadata.labels }) },
+  { resource: { group: "discovery.k8s.io", version: "v1", resource: "endpointslices" }, glimpse: summarizeEndpoints },
+  { resource: EVENTS, glimpse: summarizeEvent },
 ];

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import os from "node:os";
-import { isEverywhere } from "../../cluster/names.js";
+import { isUnspecifiedAddress } from "../../cluster/names.js";
 
 /** The host name without its port, as browsers write it. */
 const nameIn = (host: string): string => (URL.canParse(`http://${host}`) ? new URL(`http://${host}`).hostname.replace(/\.$/, "") : "");
@@ -14,7 +14,7 @@ const nameIn = (host: string): string => (URL.canParse(`http://${host}`) ? new U
 export function isNameOf(host: string, asked = ""): boolean {
   const name = nameIn(asked);
   const own = ["localhost", host.toLowerCase(), os.hostname().toLowerCase()];
-  return isEverywhere(host) || own.includes(name) || name.endsWith(".localhost") || isIP(name.replace(/^\[(.*)\]$/, "$1")) !== 0;
+  return isUnspecifiedAddress(host) || own.includes(name) || name.endsWith(".localhost") || isIP(name.replace(/^\[(.*)\]$/, "$1")) !== 0;
 }
 
 /** Whether a page of another site sent the request. The browser would hide the answer from it, but the request itself could change something. */

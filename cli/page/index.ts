@@ -1,7 +1,7 @@
 /** The page about one cluster. */
 import { createHmac } from "node:crypto";
 import type { Cluster } from "../../cluster/index.js";
-import { listenAt } from "../../cluster/sockets.js";
+import { listenTcp } from "../../cluster/sockets.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { NoCourse } from "../../ui/lab/state.js";
 import { type FilmStream, follow } from "./films.js";
@@ -53,7 +53,7 @@ interface PageSettings {
 
 /** Checks the port before the cluster starts, so that a start does not fail at the end. Error: the operating system's. */
 export async function mustBeFree({ host = "127.0.0.1", port = 0 }: PageSettings): Promise<void> {
-  (await listenAt(host, port, (socket) => socket.destroy())).close();
+  (await listenTcp(host, port, (socket) => socket.destroy())).close();
 }
 
 export async function openPage(cluster: Cluster, { host = "127.0.0.1", port, more, terminals }: PageSettings = {}): Promise<ClusterPage> {

@@ -1,5 +1,5 @@
 /** The routes of the page for a lab. */
-import { type ControlRoutes, required } from "../../server/http/control.js";
+import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { CheckResult, LabCourse, ExamSummary } from "../../ui/lab/state.js";
 import { CliError } from "../errors.js";
 import { restartStep, checkStep, finishExam, goOn, goTo, nextHint, solutions } from "../lab/course.js";
@@ -68,7 +68,7 @@ export function labRoutes(place: LabPlace): ControlRoutes {
         if (!one.lab.exam && stepAt(one) && (await checkStep(one)).length > 0) throw new CliError(phrasesFor(one.progress).notDone);
         return goOn(one);
       }),
-    "POST lab/step": (query) => course((one) => goTo(one, Number(required(query, "number")))),
+    "POST lab/step": (query) => course((one) => goTo(one, Number(requiredParameter(query, "number")))),
     "POST lab/reset": () => course(restartStep),
     "POST lab/finish": async (): Promise<ExamSummary> => finishExam(await session()),
   };

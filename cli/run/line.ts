@@ -3,7 +3,7 @@ import { type IncomingMessage, request } from "node:http";
 import type { Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import type { ServerAccess } from "../../cluster/access.js";
-import { remoteServer } from "../../cluster/remote.js";
+import { createTransport } from "../../cluster/remote.js";
 import { requireSuccess } from "../api.js";
 import { CliError } from "../errors.js";
 
@@ -17,7 +17,7 @@ async function refusalIn(response: IncomingMessage, url: string): Promise<never>
 }
 
 export function linesTo(access: ServerAccess): OpenLine {
-  const server = remoteServer(access);
+  const server = createTransport(access);
   const { host, pathname } = new URL(access.url);
   return async (route, query) => {
     const socket = await server.connect().catch((error: NodeJS.ErrnoException) => {

@@ -1,6 +1,6 @@
 /** `mockube run`: does what the cluster says about the container, until the process has ended. */
 import type { Socket } from "node:net";
-import { createTurns } from "../../client/turns.js";
+import { createLimiter } from "../../client/turns.js";
 import { exchangeMessages, type FromProcess, type RunContainer, splice, type ToProcess } from "../../cluster/run/messages.js";
 import { connect, requireSuccess } from "../api.js";
 import { CliError } from "../errors.js";
@@ -27,7 +27,7 @@ interface ProcessRun {
 class WorkloadRun {
   private readonly send: (message: FromProcess) => void;
   /** One message after the other, because a start takes a while. */
-  private readonly inTurn = createTurns();
+  private readonly inTurn = createLimiter();
   private readonly questions = new Map<number, (answer: Buffer | undefined) => void>();
   private readonly settings: RunSettings;
   private run = "";

@@ -5,7 +5,7 @@ import type { Socket } from "node:net";
 import path from "node:path";
 import type { RunContainer, RunFile, WantedPort } from "../../cluster/run/messages.js";
 import { removeFolder, temporaryFolder } from "../../cluster/temporary/index.js";
-import { createUndo, type ShutdownStack } from "../../cluster/undo.js";
+import { createShutdownStack, type ShutdownStack } from "../../cluster/undo.js";
 import { TOKEN_MOUNT } from "../../kubelet/ports.js";
 import { CliError } from "../errors.js";
 import { findTools } from "../namespaces/tools.js";
@@ -87,7 +87,7 @@ async function openNamespaces(
 
 export async function prepareSurroundings(container: RunContainer, settings: RunSettings): Promise<Surroundings> {
   const { flags, words, namespace } = settings;
-  const undo = createUndo();
+  const undo = createShutdownStack();
   const folder = temporaryFolder();
   undo.add(() => removeFolder(folder));
   try {

@@ -3,11 +3,11 @@ import { sameJson } from "../../kinds/gofmt.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { isConflict } from "../../server/errors.js";
 import type { Client, ClientDeleteOptions, ClientListOptions, ResourceClient, ResourceRef, WriteOptions } from "../client.js";
-import { checkedName, resourcePath } from "../paths.js";
-import { createTurns, type InTurn } from "../turns.js";
-import type { ApiConnection, Pause } from "./connection.js";
+import { validateResourceName, resourcePath } from "../paths.js";
+import { createLimiter, type Limiter } from "../turns.js";
+import type { ApiConnection, Sleep } from "./connection.js";
 import { listAll } from "./list.js";
-import { createRequests, type RequestsOptions, realPause, type SendRequest } from "./requests.js";
+import { createRequestSender, type RestClientOptions, realSleep, type SendRequest } from "./requests.js";
 
 /** The informers of the same process: the client reads there what it modifies, and puts there what it has written. */
 export interface ObjectCache {
@@ -16,7 +16,7 @@ export interface ObjectCache {
   written(ref: ResourceRef, object: KubeObject): void;
 }
 
-export interface RemoteClientOptions extends RequestsOptions {
+export interface RemoteClientOptions extends RestClientOptions {
   /** Without informers, `modify` asks the server for the object first. */
   readonly informers?: ObjectCache;
   /** The field manager and User-Agent until `as` names another; "mockube" by default. */
@@ -25,26 +25,26 @@ export interface RemoteClientOptions extends RequestsOptions {
 
 /** `as` changes the field manager and the User-Agent, and not the user: that is whoever the connection authenticates. */
 export function createRemoteClient(server: ApiConnection, { informers, fieldManager = "mockube", ...options }: RemoteClientOptions = {}): Client {
-  const shared: RemoteClientParts = { send: createRequests(server, options), informers, pause: options.pause ?? realPause, changing: new Map() };
+  const shared: RemoteClientState = { send: createRequestSender(server, options), informers, pause: options.pause ?? realSleep, changing: new Map() };
   return clientAs(shared, fieldManager);
 }
 
-interface RemoteClientParts {
+interface RemoteClientState {
   readonly send: SendRequest;
   readonly informers: ObjectCache | undefined;
-  readonly pause: Pause;
+  readonly pause: Sleep;
   /** The objects that are being modified: the changes of this process follow each other, and have no conflicts among themselves. */
-  readonly changing: Map<string, { readonly inTurn: InTurn; users: number }>;
+  readonly changing: Map<string, { readonly inTurn: Limiter; users: number }>;
 }
 
-const clientAs = (shared: RemoteClientParts, manager: string): Client => ({
+const clientAs = (shared: RemoteClientState, manager: string): Client => ({
   as: (_, nextManager) => clientAs(shared, nextManager),
-  resource: <T extends KubeObject>(ref: ResourceRef) => new RemoteResource(shared, manager, ref) as unknown as ResourceClient<T>,
+  resource: <T extends KubeObject>(ref: ResourceRef) => new RemoteResourceClient(shared, manager, ref) as unknown as ResourceClient<T>,
 });
 
 /** Source: client-go util/retry DefaultRetry. */
-const CONFLICT_TRIES = 5;
-const CONFLICT_PAUSE_MS = 10;
+const CONFLICT_ATTEMPTS = 5;
+const CONFLICT_DELAY_MS = 10;
 /** For Leases and node status, so that a retry comes before the node is NotReady. Source: cmd/kubelet/app/server.go heartbeatClientConfig.Timeout. */
 const HEARTBEAT_TIMEOUT_MS = 10_000;
 
@@ -59,14 +59,14 @@ interface RemoteCall {
   readonly options?: WriteOptions & { readonly force?: boolean };
 }
 
-class RemoteResource implements ResourceClient {
+class RemoteResourceClient implements ResourceClient {
   constructor(
-    private readonly shared: RemoteClientParts,
+    private readonly shared: RemoteClientState,
     private readonly manager: string,
     private readonly ref: ResourceRef,
   ) {}
 
-  private ask<T>({ method, namespace, name, subresource, body, type, options = {} }: RemoteCall): Promise<T> {
+  private request<T>({ method, namespace, name, subresource, body, type, options = {} }: RemoteCall): Promise<T> {
     const { ref, manager } = this;
     const isPlain = method === "GET" || method === "DELETE";
     const { dryRun, force, fieldManager = manager } = options;
@@ -82,13 +82,13 @@ class RemoteResource implements ResourceClient {
 
   /** Sends a write whose answer is the whole object, except for that of `scale`. */
   private async write(call: RemoteCall): Promise<KubeObject> {
-    const written = await this.ask<KubeObject>(call);
+    const written = await this.request<KubeObject>(call);
     if (!call.options?.dryRun && call.subresource !== "scale") this.shared.informers?.written(this.ref, written);
     return written;
   }
 
   async get(namespace: string, name: string): Promise<KubeObject> {
-    return this.ask({ method: "GET", namespace, name: checkedName(name) });
+    return this.request({ method: "GET", namespace, name: validateResourceName(name) });
   }
 
   list(namespace: string, options: ClientListOptions = {}): ReturnType<ResourceClient["list"]> {
@@ -108,13 +108,13 @@ class RemoteResource implements ResourceClient {
   }
 
   private async put(namespace: string, object: KubeObject, subresource: string, options?: WriteOptions): Promise<KubeObject> {
-    return this.write({ method: "PUT", namespace, name: checkedName(object.metadata.name), subresource, body: complete(object), options });
+    return this.write({ method: "PUT", namespace, name: validateResourceName(object.metadata.name), subresource, body: withoutPartialManagedFields(object), options });
   }
 
   async modify(...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>): Promise<KubeObject> {
-    checkedName(name);
+    validateResourceName(name);
     const { subresource = "" } = options;
-    return this.alone(namespace, name, async () => {
+    return this.withObjectLock(namespace, name, async () => {
       let current = this.shared.informers?.present(this.ref, namespace, name) ?? (await this.get(namespace, name));
       for (let tries = 1; ; tries++) {
         const next = change(current);
@@ -124,20 +124,20 @@ class RemoteResource implements ResourceClient {
         try {
           return await this.put(namespace, { ...next, metadata: { ...next.metadata, name, resourceVersion } }, subresource, options);
         } catch (error) {
-          if (!isConflict(error) || tries === CONFLICT_TRIES) throw error;
+          if (!isConflict(error) || tries === CONFLICT_ATTEMPTS) throw error;
         }
         // the first conflict usually means that the informer has not seen the latest version yet
-        if (tries > 1) await this.shared.pause(CONFLICT_PAUSE_MS);
+        if (tries > 1) await this.shared.pause(CONFLICT_DELAY_MS);
         current = await this.get(namespace, name);
       }
     });
   }
 
   /** Runs one change after the other for each object. */
-  private async alone<T>(namespace: string, name: string, work: () => Promise<T>): Promise<T> {
+  private async withObjectLock<T>(namespace: string, name: string, work: () => Promise<T>): Promise<T> {
     const { changing } = this.shared;
     const path = resourcePath(this.ref, namespace, name);
-    const turns = changing.get(path) ?? { inTurn: createTurns(), users: 0 };
+    const turns = changing.get(path) ?? { inTurn: createLimiter(), users: 0 };
     changing.set(path, turns);
     turns.users++;
     try {
@@ -148,31 +148,31 @@ class RemoteResource implements ResourceClient {
   }
 
   async patch(...[namespace, name, type, body, options]: Parameters<ResourceClient["patch"]>): Promise<KubeObject> {
-    return this.write({ method: "PATCH", namespace, name: checkedName(name), subresource: options?.subresource, type, body, options });
+    return this.write({ method: "PATCH", namespace, name: validateResourceName(name), subresource: options?.subresource, type, body, options });
   }
 
   async delete(namespace: string, name: string, options: ClientDeleteOptions = {}): Promise<void> {
     const { gracePeriodSeconds, propagationPolicy, preconditions } = options;
     const body = { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds, propagationPolicy, preconditions };
     // the informers learn of it by their watch: the answer does not tell whether the object is gone
-    await this.ask({ method: "DELETE", namespace, name: checkedName(name), body, options });
+    await this.request({ method: "DELETE", namespace, name: validateResourceName(name), body, options });
   }
 
   async getScale(namespace: string, name: string): Promise<KubeObject> {
-    return this.ask({ method: "GET", namespace, name: checkedName(name), subresource: "scale" });
+    return this.request({ method: "GET", namespace, name: validateResourceName(name), subresource: "scale" });
   }
 
   async updateScale(namespace: string, scale: KubeObject, options?: WriteOptions): Promise<KubeObject> {
-    return this.ask({ method: "PUT", namespace, name: checkedName(scale.metadata.name), subresource: "scale", body: scale, options });
+    return this.request({ method: "PUT", namespace, name: validateResourceName(scale.metadata.name), subresource: "scale", body: scale, options });
   }
 
   async createSubresource(...[namespace, name, subresource, body, options]: Parameters<ResourceClient["createSubresource"]>): Promise<KubeObject> {
-    return this.ask({ method: "POST", namespace, name: checkedName(name), subresource, body, options });
+    return this.request({ method: "POST", namespace, name: validateResourceName(name), subresource, body, options });
   }
 }
 
 /** Without managedFields, where an informer has left out a part of them: then the server keeps its own. */
-function complete(object: KubeObject): KubeObject {
+function withoutPartialManagedFields(object: KubeObject): KubeObject {
   const { managedFields = [], ...metadata } = object.metadata;
   return managedFields.some(({ manager, fieldsV1 }) => manager && !fieldsV1) ? { ...object, metadata } : object;
 }

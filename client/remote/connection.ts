@@ -2,17 +2,17 @@ import type { IncomingMessage } from "node:http";
 
 /** A connection to an API server, with a user's credentials. `remoteServer` in cluster/remote.ts makes one from a kubeconfig. */
 export interface ApiConnection {
-  /** Resolves when an answer begins, with any status. `patience`: the time limit in milliseconds for that, and for each pause in the answer. */
-  ask(method: string, path: string, asking?: AskedOptions): Promise<IncomingMessage>;
+  /** Resolves when an answer begins, with any status. `timeoutMs`: the time limit in milliseconds for that, and for each pause in the answer. */
+  request(method: string, path: string, options?: ConnectionRequestOptions): Promise<IncomingMessage>;
 }
 
-interface AskedOptions {
+interface ConnectionRequestOptions {
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
-  readonly patience?: number;
+  readonly timeoutMs?: number;
   /** Aborts the request, and its response. */
   readonly signal?: AbortSignal;
 }
 
 /** Resolves after this time, or when the signal is given. */
-export type Pause = (ms: number, signal?: AbortSignal) => Promise<void>;
+export type Sleep = (ms: number, signal?: AbortSignal) => Promise<void>;

@@ -1,5 +1,5 @@
 import type { ResourceRef } from "../client.js";
-import type { SendRequest, SentRequest } from "./requests.js";
+import type { SendRequest, RestRequest } from "./requests.js";
 
 interface DiscoveredGroups {
   readonly groups?: readonly { readonly name: string; readonly versions: readonly { readonly version: string }[] }[];
@@ -13,7 +13,7 @@ interface DiscoveredResources {
  * Whether the server's discovery documents list a resource. A 404 cannot tell: kube-apiserver answers a request for an unknown API group with the same plain
  * text as a gateway that has lost its route. Rejects if the documents cannot be read.
  */
-export async function isServed(send: SendRequest, ref: ResourceRef, options: Pick<SentRequest, "userAgent" | "signal">): Promise<boolean> {
+export async function isServed(send: SendRequest, ref: ResourceRef, options: Pick<RestRequest, "userAgent" | "signal">): Promise<boolean> {
   const { group, version, resource } = ref;
   const get = <T>(path: string): Promise<T> => send<T>({ method: "GET", path, ref, ...options });
   if (group) {

@@ -25,4 +25,4 @@
 export { createRemoteClient, type RemoteClientOptions } from "./client.js";
 export type { ApiConnection } from "./connection.js";
 export { createRemoteInformers, type InformerSelection, type RemoteInformers, type RemoteInformersOptions } from "./informers.js";
-export { hasServerStatus, isRefusal } from "./refusal.js";
+export { hasServerStatus, isRejectedByServer } from "./refusal.js";

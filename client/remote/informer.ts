@@ -4,9 +4,9 @@ import type { InformerHandler } from "../client.js";
 import { IndexedInformer, type InformerChange } from "../indexed.js";
 
 /** Whether a resourceVersion is later than another. Source: apimachinery pkg/util/resourceversion CompareResourceVersion. */
-export const isLater = (version = "", than = ""): boolean => (version.length === than.length ? version > than : version.length > than.length);
+export const isNewerResourceVersion = (version = "", than = ""): boolean => (version.length === than.length ? version > than : version.length > than.length);
 
-const versionOf = (object: KubeObject | undefined): string | undefined => object?.metadata.resourceVersion;
+const resourceVersionOf = (object: KubeObject | undefined): string | undefined => object?.metadata.resourceVersion;
 const keyOf = ({ metadata: { namespace, name } }: KubeObject): string => (namespace ? `${namespace}/${name}` : (name ?? ""));
 
 const NONE: readonly KubeObject[] = [];
@@ -62,8 +62,8 @@ export class RemoteInformer extends IndexedInformer {
   put(object: KubeObject, isReset = false): void {
     const { namespace = "", name = "", uid } = object.metadata;
     const before = this.get(namespace, name);
-    const [is, was] = [versionOf(object), versionOf(before)];
-    if (before && !(isReset ? is !== was : isLater(is, was))) return;
+    const [is, was] = [resourceVersionOf(object), resourceVersionOf(before)];
+    if (before && !(isReset ? is !== was : isNewerResourceVersion(is, was))) return;
     // another object has the name now, and the deletion of the first one was not heard
     if (before && before.metadata.uid !== uid) this.#drop(before);
     this.#keep(object, before?.metadata.uid === uid ? before : undefined);
@@ -73,7 +73,7 @@ export class RemoteInformer extends IndexedInformer {
   remove(object: KubeObject): void {
     const { namespace = "", name = "" } = object.metadata;
     const known = this.get(namespace, name);
-    if (known && !isLater(versionOf(known), versionOf(object))) this.#drop(object);
+    if (known && !isNewerResourceVersion(resourceVersionOf(known), resourceVersionOf(object))) this.#drop(object);
   }
 
   /**
@@ -82,7 +82,7 @@ export class RemoteInformer extends IndexedInformer {
    */
   replace(namespace: string, objects: readonly KubeObject[], version: string, isReset: boolean): void {
     const present = new Set(objects.map(keyOf));
-    for (const known of this.list(namespace)) if (!present.has(keyOf(known)) && (isReset || !isLater(versionOf(known), version))) this.#drop(known);
+    for (const known of this.list(namespace)) if (!present.has(keyOf(known)) && (isReset || !isNewerResourceVersion(resourceVersionOf(known), version))) this.#drop(known);
     for (const object of objects) this.put(object, isReset);
   }
 
@@ -109,6 +109,6 @@ export class RemoteInformer extends IndexedInformer {
   #changed(change: InformerChange): void {
     this.#listed.delete(change.object.metadata.namespace ?? "");
     this.#all = undefined;
-    this.tell([change]);
+    this.dispatch([change]);
   }
 }

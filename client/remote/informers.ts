@@ -3,7 +3,7 @@ import type { ClientListOptions, Informer, Informers, ResourceRef } from "../cli
 import type { ObjectCache } from "./client.js";
 import type { ApiConnection } from "./connection.js";
 import { type InformerOptions, ReflectedInformer } from "./reflected.js";
-import { createRequests, type RequestsOptions, realPause } from "./requests.js";
+import { createRequestSender, type RestClientOptions, realSleep } from "./requests.js";
 
 /** Which objects of a resource the informers hold. */
 export interface InformerSelection extends ClientListOptions {
@@ -19,7 +19,7 @@ export interface InformerSelection extends ClientListOptions {
   readonly isLean?: boolean;
 }
 
-export interface RemoteInformersOptions extends RequestsOptions {
+export interface RemoteInformersOptions extends RestClientOptions {
   /** For resources of which not all objects are needed. */
   readonly selections?: readonly InformerSelection[];
   /** "mockube" by default. */
@@ -39,27 +39,27 @@ export interface RemoteInformers extends Informers, ObjectCache {
   reconnect(): void;
 }
 
-const idOf = ({ group, version, resource }: ResourceRef): string => `${group}/${version}/${resource}`;
+const gvrKey = ({ group, version, resource }: ResourceRef): string => `${group}/${version}/${resource}`;
 
 export function createRemoteInformers(server: ApiConnection, options: RemoteInformersOptions = {}): RemoteInformers {
-  const { selections = [], userAgent = "mockube", report = () => {}, random = Math.random, pause = realPause } = options;
-  const shared: InformerOptions = { server, send: createRequests(server, options), userAgent, report, random, pause };
+  const { selections = [], userAgent = "mockube", report = () => {}, random = Math.random, pause = realSleep } = options;
+  const shared: InformerOptions = { server, send: createRequestSender(server, options), userAgent, report, random, pause };
   const made = new Map<string, ReflectedInformer>();
   const reflected = (ref: ResourceRef): ReflectedInformer => {
-    const known = made.get(idOf(ref));
+    const known = made.get(gvrKey(ref));
     if (known) return known;
-    const selection = selections.find((one) => idOf(one.ref) === idOf(ref)) ?? { ref };
+    const selection = selections.find((one) => gvrKey(one.ref) === gvrKey(ref)) ?? { ref };
     const informer = new ReflectedInformer(shared, selection, selection.beside && reflected(selection.beside.ref));
-    made.set(idOf(ref), informer);
+    made.set(gvrKey(ref), informer);
     return informer;
   };
   return {
     informer: <T extends KubeObject>(ref: ResourceRef) => reflected(ref).informer as unknown as Informer<T>,
     async ready(refs) {
-      await Promise.all(refs.map(reflected).map((informer) => informer.filled));
+      await Promise.all(refs.map(reflected).map((informer) => informer.synced));
     },
-    present: (ref, namespace, name) => made.get(idOf(ref))?.informer.get(namespace, name),
-    written: (ref, object) => made.get(idOf(ref))?.written(object),
+    present: (ref, namespace, name) => made.get(gvrKey(ref))?.informer.get(namespace, name),
+    written: (ref, object) => made.get(gvrKey(ref))?.written(object),
     reconnect() {
       for (const informer of made.values()) informer.reconnect();
     },

@@ -5,9 +5,9 @@ import { resourcePath } from "../paths.js";
 import type { SendRequest } from "./requests.js";
 
 /** Source: client-go tools/pager defaultPageSize. */
-const PAGE = 500;
+const PAGE_SIZE = 500;
 
-interface ListedPage {
+interface RemoteListPage {
   readonly kind?: string;
   readonly apiVersion?: string;
   readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string };
@@ -39,11 +39,11 @@ export function listQuery({ labelSelector, fieldSelector }: ClientListOptions, m
 /** All objects of one state, read page by page. Source: client-go tools/pager. */
 export async function listAll(send: SendRequest, { keep = (object) => object, ...request }: ListRequest): Promise<ListedObjects> {
   const { ref, namespace, userAgent } = request;
-  const ask = (more: Readonly<Record<string, string>>): Promise<ListedPage> =>
+  const ask = (more: Readonly<Record<string, string>>): Promise<RemoteListPage> =>
     send({ method: "GET", path: `${resourcePath(ref, namespace)}?${listQuery(request, more)}`, ref, userAgent });
   const items: KubeObject[] = [];
   for (let next = ""; ; ) {
-    const page: ListedPage | undefined = await ask({ limit: String(PAGE), ...(next && { continue: next }) }).catch((error: unknown) => {
+    const page: RemoteListPage | undefined = await ask({ limit: String(PAGE_SIZE), ...(next && { continue: next }) }).catch((error: unknown) => {
       if (next && isExpired(error)) return undefined;
       throw error;
     });

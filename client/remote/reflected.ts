@@ -10,13 +10,13 @@ export interface InformerOptions extends Pick<ReflectorOptions, "server" | "send
 }
 
 /** How long the objects of a namespace are kept after the last one beside them has gone, because the next one often follows. */
-const KEPT_MS = 300_000;
+const NAMESPACE_LINGER_MS = 300_000;
 
-const lean = (object: KubeObject): KubeObject => {
+const stripManagedFieldSets = (object: KubeObject): KubeObject => {
   const managedFields = object.metadata.managedFields?.map(({ fieldsV1: _, ...entry }) => entry);
   return managedFields ? { ...object, metadata: { ...object.metadata, managedFields } } : object;
 };
-const whole = (object: KubeObject): KubeObject => object;
+const unchanged = (object: KubeObject): KubeObject => object;
 const namespaceOf = ({ metadata }: KubeObject): string => metadata.namespace ?? "";
 
 /** An informer with the lists and watches that fill it: one for all its objects, or one for each namespace that is needed. */
@@ -35,7 +35,7 @@ export class ReflectedInformer {
     private readonly neighbour: ReflectedInformer | undefined,
   ) {
     this.informer = new RemoteInformer(selection.ref.resource);
-    this.#keep = selection.isLean ? lean : whole;
+    this.#keep = selection.isLean ? stripManagedFieldSets : unchanged;
     if (!neighbour) {
       this.#open(selection.namespace ?? "");
       return;
@@ -46,9 +46,9 @@ export class ReflectedInformer {
   }
 
   /** Resolves when all objects are there. */
-  get filled(): Promise<unknown> {
-    const own = () => Promise.all([...this.#reflectors.values()].map(({ filled }) => filled));
-    return this.neighbour ? this.neighbour.filled.then(own) : own();
+  get synced(): Promise<unknown> {
+    const own = () => Promise.all([...this.#reflectors.values()].map(({ synced }) => synced));
+    return this.neighbour ? this.neighbour.synced.then(own) : own();
   }
 
   /** The answer to a write, which often arrives before the watch tells of it. */
@@ -89,7 +89,7 @@ export class ReflectedInformer {
   async #accompany(objects: readonly KubeObject[]): Promise<void> {
     const { counts = () => true } = this.selection.beside ?? {};
     const namespaces = new Set(objects.filter(counts).map(namespaceOf));
-    await Promise.all([...namespaces].map((namespace) => (this.#reflectors.get(namespace) ?? this.#open(namespace)).filled.catch(() => {})));
+    await Promise.all([...namespaces].map((namespace) => (this.#reflectors.get(namespace) ?? this.#open(namespace)).synced.catch(() => {})));
   }
 
   /** Closes a namespace some time after the last object has gone for which it is open. */
@@ -99,7 +99,7 @@ export class ReflectedInformer {
     if (!this.#reflectors.has(namespace) || this.#leaving.has(namespace) || isNeeded()) return;
     const leaving = new AbortController();
     this.#leaving.set(namespace, leaving);
-    await this.options.pause(KEPT_MS, leaving.signal);
+    await this.options.pause(NAMESPACE_LINGER_MS, leaving.signal);
     this.#leaving.delete(namespace);
     if (leaving.signal.aborted || isNeeded()) return;
     this.#reflectors.get(namespace)?.stop();

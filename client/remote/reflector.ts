@@ -3,12 +3,12 @@ import type { IncomingMessage } from "node:http";
 import type { KubeObject } from "../../kinds/object.js";
 import { ApiError, isForbidden, type Status } from "../../server/errors.js";
 import { resourcePath } from "../paths.js";
-import type { ApiConnection, Pause } from "./connection.js";
+import type { ApiConnection, Sleep } from "./connection.js";
 import { isServed } from "./discovery.js";
-import { isLater, type RemoteInformer } from "./informer.js";
+import { isNewerResourceVersion, type RemoteInformer } from "./informer.js";
 import { isExpired, listAll, listQuery, type ListRequest } from "./list.js";
-import { hasServerStatus, refusalOf } from "./refusal.js";
-import { readJson, received, type SendRequest } from "./requests.js";
+import { hasServerStatus, errorFromResponse } from "./refusal.js";
+import { readJson, readResponse, type SendRequest } from "./requests.js";
 
 export interface ReflectorOptions {
   readonly server: ApiConnection;
@@ -20,7 +20,7 @@ export interface ReflectorOptions {
   prepare(objects: readonly KubeObject[]): Promise<unknown> | undefined;
   /** A list or a watch has failed. It is tried again. */
   report(error: Error): void;
-  readonly pause: Pause;
+  readonly pause: Sleep;
   readonly random: () => number;
 }
 
@@ -30,21 +30,21 @@ interface ReceivedEvent {
 }
 
 /** Source: defaultBackoffInit, defaultBackoffMax, defaultBackoffReset. */
-const FIRST_DELAY_MS = 800;
-const MAX_DELAY_MS = 30_000;
-const CALM_MS = 120_000;
+const BACKOFF_INITIAL_MS = 800;
+const BACKOFF_MAX_MS = 30_000;
+const BACKOFF_RESET_MS = 120_000;
 /** Source: defaultMinWatchTimeout. As much is added at random, so that not all watches end at once. */
-const WATCH_SECONDS = 300;
+const MIN_WATCH_TIMEOUT_SECONDS = 300;
 /** Bookmarks come about once a minute: without any, the connection may be dead. */
-const SILENCE_MS = 180_000;
+const WATCH_IDLE_TIMEOUT_MS = 180_000;
 /** A watch that ends sooner and brings nothing is a failure. */
-const SHORT_MS = 1000;
+const VERY_SHORT_WATCH_MS = 1000;
 /** After these answers a watch can go on where it was: the server is busy, or the credentials are renewed. */
-const PASSING: readonly number[] = [401, 403, 429, 503, 504];
+const TRANSIENT_STATUS_CODES: readonly number[] = [401, 403, 429, 503, 504];
 
 export class Reflector {
   /** Resolves when the informer has the objects. Rejects if the server refuses the first list; this one is tried again, too. */
-  readonly filled: Promise<void>;
+  readonly synced: Promise<void>;
   #settle!: { readonly resolve: () => void; readonly reject: (error: Error) => void };
   /** The version up to which changes were heard. Undefined: the objects have to be listed. */
   #position: string | undefined;
@@ -52,24 +52,24 @@ export class Reflector {
   #reached = "";
   /** The connection broke, and another server may answer next: one that has begun anew. */
   #isInDoubt = false;
-  #delay = FIRST_DELAY_MS;
+  #delay = BACKOFF_INITIAL_MS;
   #failedAt = Number.NEGATIVE_INFINITY;
   #isStopped = false;
   /** Aborts the current watch, or the pause before the next one. */
   #attempt = new AbortController();
 
   constructor(private readonly options: ReflectorOptions) {
-    this.filled = new Promise((resolve, reject) => {
+    this.synced = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
     });
     // not all wait for it
-    this.filled.catch(() => {});
+    this.synced.catch(() => {});
     void this.#run();
   }
 
   /** Whether the watch has not come to this version yet, so that it will tell what happens to the object later. */
   isBefore(version: string | undefined): boolean {
-    return this.#position !== undefined && isLater(version, this.#position);
+    return this.#position !== undefined && isNewerResourceVersion(version, this.#position);
   }
 
   /** Resumes the watch on a new connection, without waiting for the backoff. */
@@ -93,7 +93,7 @@ export class Reflector {
         this.#position ??= await this.#list();
         const began = performance.now();
         const events = await this.#watch(this.#position);
-        if (events === 0 && performance.now() - began < SHORT_MS) await this.#backOff();
+        if (events === 0 && performance.now() - began < VERY_SHORT_WATCH_MS) await this.#backOff();
       } catch (error) {
         if (!this.#attempt.signal.aborted) await this.#fail(error as Error);
       }
@@ -104,7 +104,7 @@ export class Reflector {
   async #fail(error: Error): Promise<void> {
     const { informer, request, report } = this.options;
     if (!hasServerStatus(error)) this.#isInDoubt = true;
-    else if (!PASSING.includes(error.code)) this.#position = undefined;
+    else if (!TRANSIENT_STATUS_CODES.includes(error.code)) this.#position = undefined;
     if (await this.#meansNotServed(error)) {
       this.#position = undefined;
       informer.replace(request.namespace, [], "", true);
@@ -126,10 +126,10 @@ export class Reflector {
   async #backOff(): Promise<void> {
     if (this.#attempt.signal.aborted) return;
     const now = performance.now();
-    if (now - this.#failedAt > CALM_MS) this.#delay = FIRST_DELAY_MS;
+    if (now - this.#failedAt > BACKOFF_RESET_MS) this.#delay = BACKOFF_INITIAL_MS;
     this.#failedAt = now;
     const delay = this.#delay * (1 + this.options.random());
-    this.#delay = Math.min(this.#delay * 2, MAX_DELAY_MS);
+    this.#delay = Math.min(this.#delay * 2, BACKOFF_MAX_MS);
     await this.options.pause(delay, this.#attempt.signal);
   }
 
@@ -139,7 +139,7 @@ export class Reflector {
     const { ref, namespace, userAgent } = request;
     const path = `${resourcePath(ref, namespace)}?limit=1`;
     const { metadata } = await send<KubeObject>({ method: "GET", path, ref, userAgent, signal: this.#attempt.signal });
-    return isLater(this.#reached, metadata.resourceVersion);
+    return isNewerResourceVersion(this.#reached, metadata.resourceVersion);
   }
 
   /** Returns the version of the list. */
@@ -148,7 +148,7 @@ export class Reflector {
     const { items, resourceVersion } = await listAll(send, request);
     await this.options.prepare(items);
     if (this.#isStopped) return resourceVersion;
-    apply(() => informer.replace(request.namespace, items, resourceVersion, isLater(this.#reached, resourceVersion)));
+    runHandlers(() => informer.replace(request.namespace, items, resourceVersion, isNewerResourceVersion(this.#reached, resourceVersion)));
     this.#reached = resourceVersion;
     this.#settle.resolve();
     return resourceVersion;
@@ -158,14 +158,14 @@ export class Reflector {
   async #watch(resourceVersion: string): Promise<number> {
     const { server, request, random } = this.options;
     const { ref, namespace, userAgent } = request;
-    const timeoutSeconds = String(Math.round(WATCH_SECONDS * (1 + random())));
+    const timeoutSeconds = String(Math.round(MIN_WATCH_TIMEOUT_SECONDS * (1 + random())));
     const query = listQuery(request, { watch: "true", allowWatchBookmarks: "true", resourceVersion, timeoutSeconds });
     const headers = { accept: "application/json", ...(userAgent && { "user-agent": userAgent }) };
-    const response = await server.ask("GET", `${resourcePath(ref, namespace)}?${query}`, { headers, patience: SILENCE_MS, signal: this.#attempt.signal });
-    if (response.statusCode !== 200) throw refusalOf(await received(response), { method: "GET", ref });
+    const response = await server.request("GET", `${resourcePath(ref, namespace)}?${query}`, { headers, timeoutMs: WATCH_IDLE_TIMEOUT_MS, signal: this.#attempt.signal });
+    if (response.statusCode !== 200) throw errorFromResponse(await readResponse(response), { method: "GET", ref });
     let events = 0;
     try {
-      for await (const lines of linesOf(response)) {
+      for await (const lines of readLineBatches(response)) {
         await this.#hear(lines.map(parseEvent));
         events += lines.length;
       }
@@ -185,8 +185,8 @@ export class Reflector {
     for (const { type, object } of events) {
       if (this.#isStopped) return;
       if (type === "ERROR") throw new ApiError(object as unknown as Status);
-      if (type === "DELETED") apply(() => informer.remove(object));
-      else if (type !== "BOOKMARK") apply(() => informer.put(object));
+      if (type === "DELETED") runHandlers(() => informer.remove(object));
+      else if (type !== "BOOKMARK") runHandlers(() => informer.put(object));
       this.#position = object.metadata.resourceVersion;
       this.#reached = this.#position ?? this.#reached;
     }
@@ -201,7 +201,7 @@ function parseEvent(line: string): ReceivedEvent {
 }
 
 /** A handler that throws has a fault, and no list or watch can mend it. */
-function apply(change: () => void): void {
+function runHandlers(change: () => void): void {
   try {
     change();
   } catch (error) {
@@ -212,7 +212,7 @@ function apply(change: () => void): void {
 }
 
 /** The lines of an answer, as many at once as have arrived. The end of a line that is cut off is missing, so it is left out. */
-async function* linesOf(response: IncomingMessage): AsyncGenerator<readonly string[]> {
+async function* readLineBatches(response: IncomingMessage): AsyncGenerator<readonly string[]> {
   let parts: string[] = [];
   for await (const part of response.setEncoding("utf8") as AsyncIterable<string>) {
     const end = part.lastIndexOf("\n");

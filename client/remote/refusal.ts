@@ -1,6 +1,6 @@
 /** Makes errors of answers, as client-go does. Sources: client-go rest/request.go transformResponse, errors.NewGenericServerResponse. */
-import { ApiError, qualified, type Status } from "../../server/errors.js";
-import { refusalText } from "../../server/webhooks/status.js";
+import { ApiError, qualifiedResource, type Status } from "../../server/errors.js";
+import { responseErrorText } from "../../server/webhooks/status.js";
 import type { ResourceRef } from "../client.js";
 
 /** What a request is about, for the error. */
@@ -11,7 +11,7 @@ export interface RequestSubject {
 }
 
 /** An answer that has arrived as a whole. */
-export interface ReceivedAnswer {
+export interface ReceivedResponse {
   readonly code: number;
   /** The Content-Type. */
   readonly type?: string;
@@ -27,23 +27,23 @@ export interface ReceivedAnswer {
 export class UnexpectedResponse extends ApiError {}
 
 /** Whether the API server has considered the request and said no. Otherwise it was unreachable, unhealthy or busy, or the credentials have expired. */
-export const isRefusal = (error: unknown): boolean => hasServerStatus(error) && error.code < 500 && error.code !== 401 && error.code !== 429;
+export const isRejectedByServer = (error: unknown): boolean => hasServerStatus(error) && error.code < 500 && error.code !== 401 && error.code !== 429;
 
 /** Whether the error is a Status that the server has sent, and not a network error or a gateway's response. */
 export const hasServerStatus = (error: unknown): error is ApiError => error instanceof ApiError && !(error instanceof UnexpectedResponse);
 
 /** The server's Status, or an UnexpectedResponse with client-go's message. */
-export function refusalOf({ code, type, text, retryAfter }: ReceivedAnswer, { method, ref, name = "" }: RequestSubject): ApiError {
-  const told = statusIn(text);
+export function errorFromResponse({ code, type, text, retryAfter }: ReceivedResponse, { method, ref, name = "" }: RequestSubject): ApiError {
+  const told = parseStatus(text);
   if (told) return new ApiError({ ...told, code: told.code ?? code });
   const { group, resource } = ref;
-  const about = [method.toLowerCase(), qualified(ref), name].filter(Boolean).join(" ");
+  const about = [method.toLowerCase(), qualifiedResource(ref), name].filter(Boolean).join(" ");
   return new UnexpectedResponse({
     kind: "Status",
     apiVersion: "v1",
     metadata: {},
     status: "Failure",
-    message: refusalText(code, type, text, about),
+    message: responseErrorText(code, type, text, about),
     reason: "",
     details: {
       ...(name && { name }),
@@ -56,7 +56,7 @@ export function refusalOf({ code, type, text, retryAfter }: ReceivedAnswer, { me
   });
 }
 
-function statusIn(text: string): Status | undefined {
+function parseStatus(text: string): Status | undefined {
   try {
     const value = JSON.parse(text) as Partial<Status> | null;
     return value?.kind === "Status" && value.status === "Failure" ? ({ metadata: {}, ...value } as Status) : undefined;

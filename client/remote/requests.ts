@@ -4,11 +4,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { jsonText } from "../../apimachinery/exact.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { parseJson } from "../../server/codec/json.js";
-import { createTurns } from "../turns.js";
-import type { ApiConnection, Pause } from "./connection.js";
-import { type ReceivedAnswer, type RequestSubject, refusalOf } from "./refusal.js";
+import { createLimiter } from "../turns.js";
+import type { ApiConnection, Sleep } from "./connection.js";
+import { type ReceivedResponse, type RequestSubject, errorFromResponse } from "./refusal.js";
 
-export interface SentRequest extends RequestSubject {
+export interface RestRequest extends RequestSubject {
   /** With the query. */
   readonly path: string;
   readonly body?: unknown;
@@ -19,54 +19,54 @@ export interface SentRequest extends RequestSubject {
   readonly signal?: AbortSignal;
 }
 
-export interface RequestsOptions {
+export interface RestClientOptions {
   /** How many requests may wait for an answer; 50 by default. Watches do not count. Events have places of their own, a quarter of these. */
   readonly atOnce?: number;
   /** Called when a request has ended: with its error, or with undefined after a success. */
   onResult?(error: Error | undefined): void;
   /** For tests, which need not wait. */
-  readonly pause?: Pause;
+  readonly pause?: Sleep;
 }
 
-const AT_ONCE = 50;
+const DEFAULT_CONCURRENCY = 50;
 /** Slightly longer than kube-apiserver's own limit of a minute. */
 const TIMEOUT_MS = 70_000;
 const MAX_RETRIES = 10;
-const BROKEN = /^(ECONNRESET|EPIPE)$/;
+const CONNECTION_RESET_CODES = /^(ECONNRESET|EPIPE)$/;
 
-export const realPause: Pause = async (ms, signal) => {
+export const realSleep: Sleep = async (ms, signal) => {
   await sleep(ms, undefined, { signal }).catch(() => {});
 };
 
-export type SendRequest = <T>(request: SentRequest) => Promise<T>;
+export type SendRequest = <T>(request: RestRequest) => Promise<T>;
 
 /** The value of the answer. Rejects with an ApiError if the server refuses, and with the system's error if there is no answer. */
-export function createRequests(server: ApiConnection, { atOnce = AT_ONCE, pause = realPause, onResult }: RequestsOptions = {}): SendRequest {
-  const inTurn = createTurns(atOnce);
+export function createRequestSender(server: ApiConnection, { atOnce = DEFAULT_CONCURRENCY, pause = realSleep, onResult }: RestClientOptions = {}): SendRequest {
+  const inTurn = createLimiter(atOnce);
   // thousands of pods that start at once have several Events each, and Leases must not wait for those
-  const eventsInTurn = createTurns(Math.ceil(atOnce / 4));
-  const send = async (request: SentRequest): Promise<ReceivedAnswer> => {
+  const eventsInTurn = createLimiter(Math.ceil(atOnce / 4));
+  const send = async (request: RestRequest): Promise<ReceivedResponse> => {
     const { method, path, body, type = "application/json", userAgent, timeoutMs = TIMEOUT_MS, signal } = request;
     const headers = { accept: "application/json", ...(userAgent && { "user-agent": userAgent }), ...(body !== undefined && { "content-type": type }) };
     const text = body === undefined ? undefined : jsonText(body).text;
-    return received(await server.ask(method, path, { headers, body: text, patience: timeoutMs, signal }));
+    return readResponse(await server.request(method, path, { headers, body: text, timeoutMs, signal }));
   };
-  const sendWithRetries = async (request: SentRequest): Promise<unknown> => {
+  const sendWithRetries = async (request: RestRequest): Promise<unknown> => {
     for (let tries = 0; ; tries++) {
       const isLast = tries === MAX_RETRIES;
       const lane = request.ref.resource === "events" ? eventsInTurn : inTurn;
       const answer = await lane(() => send(request)).catch((error: NodeJS.ErrnoException) => {
         // a write may have been done before the connection broke, so only its caller knows whether it can be repeated
-        if (isLast || request.method !== "GET" || !BROKEN.test(error.code ?? "")) throw error;
+        if (isLast || request.method !== "GET" || !CONNECTION_RESET_CODES.test(error.code ?? "")) throw error;
         return undefined;
       });
-      if (answer && answer.code < 300) return contentOf(answer, request);
-      const seconds = answer ? waitOf(answer) : 1;
-      if (answer && (isLast || seconds === undefined)) throw refusalOf(answer, request);
+      if (answer && answer.code < 300) return decodeResponse(answer, request);
+      const seconds = answer ? retryAfterSeconds(answer) : 1;
+      if (answer && (isLast || seconds === undefined)) throw errorFromResponse(answer, request);
       await pause((seconds ?? 0) * 1000, request.signal);
     }
   };
-  return <T>(request: SentRequest) => {
+  return <T>(request: RestRequest) => {
     const result = sendWithRetries(request);
     if (onResult) result.then(() => onResult(undefined), onResult);
     return result as Promise<T>;
@@ -74,9 +74,9 @@ export function createRequests(server: ApiConnection, { atOnce = AT_ONCE, pause 
 }
 
 /** How many seconds the server asks to wait before another try. Source: with_retry.go checkWait. */
-const waitOf = ({ code, retryAfter }: ReceivedAnswer): number | undefined => (code === 429 || code >= 500 ? retryAfter : undefined);
+const retryAfterSeconds = ({ code, retryAfter }: ReceivedResponse): number | undefined => (code === 429 || code >= 500 ? retryAfter : undefined);
 
-export async function received(response: IncomingMessage): Promise<ReceivedAnswer> {
+export async function readResponse(response: IncomingMessage): Promise<ReceivedResponse> {
   let text = "";
   for await (const part of response.setEncoding("utf8")) text += part;
   const { statusCode: code = 0, headers } = response;
@@ -85,7 +85,7 @@ export async function received(response: IncomingMessage): Promise<ReceivedAnswe
 }
 
 /** A gateway can answer 200 with a page or with JSON of its own, and that must not pass for an object or for an empty list. */
-function contentOf(answer: ReceivedAnswer, request: RequestSubject): unknown {
+function decodeResponse(answer: ReceivedResponse, request: RequestSubject): unknown {
   try {
     const content = readJson(answer.text) as Partial<KubeObject>;
     const isList = request.method === "GET" && !request.name;
@@ -93,7 +93,7 @@ function contentOf(answer: ReceivedAnswer, request: RequestSubject): unknown {
   } catch {
     // not JSON, or not an object
   }
-  throw refusalOf(answer, request);
+  throw errorFromResponse(answer, request);
 }
 
 /** Outside of strings: hashes in strings often have as many digits. */

@@ -1,6 +1,6 @@
 import https from "node:https";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Connection } from "../kubeconfig/index.js";
+import type { AdminConnection } from "../kubeconfig/index.js";
 
 /**
  * The cluster as a request handler for Node: `request(cluster.app).get("/api/v1/pods")` with supertest. A request without credentials is made as the
@@ -11,7 +11,7 @@ export type App = (request: object, response: object) => void;
 const LOOPBACK = /^(?:::ffff:)?127\.|^::1$/;
 
 /** Forwards requests to the cluster's port, so that they are handled like all others. */
-export function appOf({ server, ca, token }: Connection): App {
+export function createRequestHandler({ server, ca, token }: AdminConnection): App {
   let agent: https.Agent | undefined;
   return (given, answer) => {
     const [request, response] = [given as IncomingMessage, answer as ServerResponse];

@@ -4,17 +4,17 @@ import type { KubeObject } from "../../kinds/object.js";
 import { decodeValue } from "../../server/codec/decode.js";
 import { DecodeError } from "../../server/codec/errors.js";
 import { badRequest } from "../../server/errors.js";
-import { inOrder, isDefinition } from "../data/order.js";
+import { sortByInstallOrder, isCrd } from "../data/order.js";
 import type { ManifestObject } from "../data/read.js";
-import { checkCall } from "../rules.js";
+import { validateCallOptions } from "../rules.js";
 import { knownIn } from "../../kinds/releases/rules.js";
-import { isText, manifestsIn } from "./manifests.js";
-import { withNearest } from "./misspelt.js";
+import { isManifestText, loadManifests } from "./manifests.js";
+import { withFieldSuggestion } from "./misspelt.js";
 import { didYouMean } from "../../kinds/nearest.js";
-import { PLACE } from "./options.js";
+import { NAMESPACE_RULES } from "./options.js";
 import type { CallContext } from "./parts.js";
-import { own } from "./read.js";
-import type { AnyObject, Place } from "./types.js";
+import { copyWithTypeMeta } from "./read.js";
+import type { AnyObject, NamespacedOptions } from "./types.js";
 import { createWaitCall } from "./wait.js";
 
 /**
@@ -24,16 +24,16 @@ import { createWaitCall } from "./wait.js";
  * It uses server-side apply and takes over fields that other managers have set. Definitions and namespaces are applied first, in any order of the files. A
  * misspelt field is an error, and then nothing is applied. `namespace` is for objects that name none.
  */
-export type Apply = <T extends object = AnyObject>(what: string | object, options?: Place) => Promise<T[]>;
+export type Apply = <T extends object = AnyObject>(what: string | object, options?: NamespacedOptions) => Promise<T[]>;
 
 /** Fields that `kubectl get -o yaml` saves, but clients cannot set. */
-const OF_SERVER = ["managedFields", "resourceVersion", "uid", "creationTimestamp", "generation", "selfLink"];
+const SERVER_SET_FIELDS = ["managedFields", "resourceVersion", "uid", "creationTimestamp", "generation", "selfLink"];
 
-const refusal = (source: string, error: ApiError): ApiError =>
+const withSource = (source: string, error: ApiError): ApiError =>
   new ApiError({ ...error.status, message: `${source}: ${error.status.message ?? error.status.reason}` }, error.headers);
 
 /** Throws kubectl's error for an unknown kind, and names the apiVersion that has it. */
-function kindFor({ kinds }: CallContext, { apiVersion = "", kind = "" }: KubeObject): Kind {
+function resolveObjectKind({ kinds }: CallContext, { apiVersion = "", kind = "" }: KubeObject): Kind {
   const found = kinds.all.find((one) => one.kind === kind && apiVersionOf(one) === apiVersion);
   if (found) return found;
   const elsewhere = kinds.all.filter((one) => one.kind === kind).map(apiVersionOf);
@@ -43,11 +43,11 @@ function kindFor({ kinds }: CallContext, { apiVersion = "", kind = "" }: KubeObj
 }
 
 /** The mistakes that strict decoding finds. Source: the text of a create with fieldValidation=Strict. */
-function faultOf({ kinds }: CallContext, kind: Kind, object: KubeObject): string | undefined {
+function validateStrictly({ kinds }: CallContext, kind: Kind, object: KubeObject): string | undefined {
   const handled = (why: string): string => `${kind.kind} in version ${JSON.stringify(kind.version)} cannot be handled as a ${kind.kind}: ${why}`;
   try {
     const strictErrors = [...decodeValue(kind.schema, object).strictErrors, ...knownIn(kinds.release, kind.schema, object).strictErrors];
-    return strictErrors.length > 0 ? handled(`strict decoding error: ${strictErrors.map((one) => withNearest(kind.schema, one)).join(", ")}`) : undefined;
+    return strictErrors.length > 0 ? handled(`strict decoding error: ${strictErrors.map((one) => withFieldSuggestion(kind.schema, one)).join(", ")}`) : undefined;
   } catch (error) {
     if (error instanceof DecodeError) return handled(error.message);
     throw error;
@@ -55,13 +55,13 @@ function faultOf({ kinds }: CallContext, kind: Kind, object: KubeObject): string
 }
 
 /** Checks all objects before the first is applied. Objects of kinds that this call defines are checked later. */
-function check(parts: CallContext, found: readonly ManifestObject[]): void {
+function validateManifests(parts: CallContext, found: readonly ManifestObject[]): void {
   const isDefined = ({ apiVersion = "", kind }: KubeObject): boolean =>
-    found.some(({ object }) => isDefinition(object) && object.spec?.names?.kind === kind && apiVersion.startsWith(`${object.spec.group}/`));
+    found.some(({ object }) => isCrd(object) && object.spec?.names?.kind === kind && apiVersion.startsWith(`${object.spec.group}/`));
   const faults = found.flatMap(({ object, source }) => {
     if (isDefined(object)) return [];
     try {
-      const fault = faultOf(parts, kindFor(parts, object), object);
+      const fault = validateStrictly(parts, resolveObjectKind(parts, object), object);
       return fault === undefined ? [] : [`${source}: ${fault}`];
     } catch (error) {
       if (error instanceof ApiError) return [`${source}: ${error.message}`];
@@ -72,34 +72,34 @@ function check(parts: CallContext, found: readonly ManifestObject[]): void {
 }
 
 async function applyOne(parts: CallContext, object: KubeObject, inNamespace: string): Promise<AnyObject> {
-  const kind = kindFor(parts, object);
-  const fault = faultOf(parts, kind, object);
+  const kind = resolveObjectKind(parts, object);
+  const fault = validateStrictly(parts, kind, object);
   if (fault !== undefined) throw badRequest(fault);
-  const metadata = Object.fromEntries(Object.entries(object.metadata).filter(([field]) => !OF_SERVER.includes(field)));
+  const metadata = Object.fromEntries(Object.entries(object.metadata).filter(([field]) => !SERVER_SET_FIELDS.includes(field)));
   const namespace = kind.namespaced ? object.metadata.namespace || inNamespace : "";
   const wanted = { ...object, metadata: namespace ? { ...metadata, namespace } : metadata };
   const client = parts.client.resource(kind);
   const { name } = object.metadata;
   // an object with generateName gets a new name each time
-  return own(kind, await (name ? client.patch(namespace, name, "application/apply-patch+yaml", wanted, { force: true }) : client.create(namespace, wanted)));
+  return copyWithTypeMeta(kind, await (name ? client.patch(namespace, name, "application/apply-patch+yaml", wanted, { force: true }) : client.create(namespace, wanted)));
 }
 
 export function createApplyCall(parts: CallContext): Apply {
   const wait = createWaitCall(parts);
-  return async <T extends object>(what: string | object, options: Place = {}): Promise<T[]> => {
-    checkCall("apply", options, PLACE);
-    const found = await manifestsIn(what);
-    if (found.length === 0) throw badRequest(`no objects passed to apply${typeof what === "string" && !isText(what) ? `: there are none in ${what}` : ""}`);
-    check(parts, found);
+  return async <T extends object>(what: string | object, options: NamespacedOptions = {}): Promise<T[]> => {
+    validateCallOptions("apply", options, NAMESPACE_RULES);
+    const found = await loadManifests(what);
+    if (found.length === 0) throw badRequest(`no objects passed to apply${typeof what === "string" && !isManifestText(what) ? `: there are none in ${what}` : ""}`);
+    validateManifests(parts, found);
     const applied = new Map<ManifestObject, AnyObject>();
-    for (const item of inOrder(found)) {
+    for (const item of sortByInstallOrder(found)) {
       const { object, source } = item;
       try {
         applied.set(item, await applyOne(parts, object, options.namespace || "default"));
       } catch (error) {
-        throw error instanceof ApiError ? refusal(source, error) : error;
+        throw error instanceof ApiError ? withSource(source, error) : error;
       }
-      if (isDefinition(object)) await wait(`customresourcedefinitions/${object.metadata.name}`, "ready");
+      if (isCrd(object)) await wait(`customresourcedefinitions/${object.metadata.name}`, "ready");
       // a pod needs the service account that a controller makes for its namespace
       if (object.kind === "Namespace") await parts.idle();
     }

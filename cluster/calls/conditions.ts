@@ -22,46 +22,46 @@ interface ObjectCondition {
   readonly observedGeneration?: number;
 }
 
-const not = (because: string): WaitVerdict => ({ because });
-const conditionOf = ({ status }: KubeObject, type: string): ObjectCondition | undefined =>
+const notYet = (because: string): WaitVerdict => ({ because });
+const findCondition = ({ status }: KubeObject, type: string): ObjectCondition | undefined =>
   (Array.isArray(status?.conditions) ? (status.conditions as ObjectCondition[]) : []).find((one) => one.type?.toLowerCase() === type.toLowerCase());
-const told = ({ type, status, reason, message }: ObjectCondition): string =>
+const describeCondition = ({ type, status, reason, message }: ObjectCondition): string =>
   `${type} is ${status}${reason ? ` (${reason})` : ""}${message ? `: ${message}` : ""}`;
 
 /** `condition=TYPE` or `condition=TYPE=STATUS`, in any case. A condition of an earlier generation does not count. Source: ConditionalWait.checkCondition. */
 const condition =
   (type: string, status = "True"): WaitCheck =>
   (object) => {
-    const found = conditionOf(object, type);
-    if (!found) return not(`it has no condition ${type}`);
+    const found = findCondition(object, type);
+    if (!found) return notYet(`it has no condition ${type}`);
     const { generation = 0 } = object.metadata;
     if ((found.observedGeneration ?? object.status.observedGeneration ?? generation) < generation)
-      return not(`${type} was last judged before the object changed`);
-    return found.status?.toLowerCase() === status.toLowerCase() || not(told(found));
+      return notYet(`${type} was last judged before the object changed`);
+    return found.status?.toLowerCase() === status.toLowerCase() || notYet(describeCondition(found));
   };
 
 const phase =
   (...wanted: readonly string[]): WaitCheck =>
   ({ status }) =>
-    wanted.includes(status?.phase) || not(status?.phase ? `it is ${status.phase}` : "it has no phase yet");
+    wanted.includes(status?.phase) || notYet(status?.phase ? `it is ${status.phase}` : "it has no phase yet");
 
 /** Fails as long as the status describes an earlier generation of the spec. */
 const observed =
   (judge: WaitCheck): WaitCheck =>
   (object) =>
-    (object.status?.observedGeneration ?? 0) < (object.metadata.generation ?? 0) ? not("its controller has not seen the latest change yet") : judge(object);
+    (object.status?.observedGeneration ?? 0) < (object.metadata.generation ?? 0) ? notYet("its controller has not seen the latest change yet") : judge(object);
 
-const pods = (have: number | undefined, want: number, are: string): WaitVerdict => (have ?? 0) >= want || not(`${have ?? 0} of ${want} pods are ${are}`);
+const pods = (have: number | undefined, want: number, are: string): WaitVerdict => (have ?? 0) >= want || notYet(`${have ?? 0} of ${want} pods are ${are}`);
 /** The first condition that fails, or true. */
 const all = (...verdicts: readonly WaitVerdict[]): WaitVerdict => verdicts.find((one) => one !== true) ?? true;
 
 const deployment = observed((object) => {
   const { spec, status = {} } = object;
-  if (conditionOf(object, "Progressing")?.reason === "ProgressDeadlineExceeded") return { because: "it exceeded its progress deadline", never: true };
+  if (findCondition(object, "Progressing")?.reason === "ProgressDeadlineExceeded") return { because: "it exceeded its progress deadline", never: true };
   const { replicas = 0, updatedReplicas = 0, availableReplicas } = status;
   return all(
     pods(updatedReplicas, spec.replicas ?? 1, "updated"),
-    replicas <= updatedReplicas || not(`${replicas - updatedReplicas} old pods are there still`),
+    replicas <= updatedReplicas || notYet(`${replicas - updatedReplicas} old pods are there still`),
     pods(availableReplicas, updatedReplicas, "available"),
   );
 });
@@ -85,23 +85,23 @@ const replicas = (field: "readyReplicas" | "availableReplicas", are: string): Wa
   observed(({ spec, status }) => pods(status?.[field], spec.replicas ?? 1, are));
 
 const complete: WaitCheck = (job) => {
-  const failed = conditionOf(job, "Failed");
+  const failed = findCondition(job, "Failed");
   if (failed?.status === "True") return { because: `it failed (${failed.reason}): ${failed.message}`, never: true };
   const holds = condition("Complete")(job);
-  return holds === true || not(`${job.status?.succeeded ?? 0} of ${job.spec?.completions ?? 1} pods have succeeded`);
+  return holds === true || notYet(`${job.status?.succeeded ?? 0} of ${job.spec?.completions ?? 1} pods have succeeded`);
 };
 
 /** Source: ReadyChecker.serviceReady. */
 const service: WaitCheck = ({ spec, status }) => {
   if (spec.type === "ExternalName" || spec.externalIPs?.length) return true;
-  if (!spec.clusterIP) return not("it has no cluster IP");
-  return spec.type !== "LoadBalancer" || (status?.loadBalancer?.ingress?.length ?? 0) > 0 || not("its load balancer has no address");
+  if (!spec.clusterIP) return notYet("it has no cluster IP");
+  return spec.type !== "LoadBalancer" || (status?.loadBalancer?.ingress?.length ?? 0) > 0 || notYet("its load balancer has no address");
 };
 
 const exists: WaitCheck = () => true;
 
 /** States that have a special meaning for a kind. */
-const WORDS: Readonly<Record<string, Readonly<Partial<Record<string, WaitCheck>>>>> = {
+const CHECKS_BY_KIND: Readonly<Record<string, Readonly<Partial<Record<string, WaitCheck>>>>> = {
   Pod: { ready: condition("Ready"), running: phase("Running"), complete: phase("Succeeded"), failed: phase("Failed") },
   Deployment: { ready: deployment },
   StatefulSet: { ready: statefulSet, available: replicas("availableReplicas", "available") },
@@ -119,31 +119,31 @@ const WORDS: Readonly<Record<string, Readonly<Partial<Record<string, WaitCheck>>
 };
 
 /** States that every kind with conditions may have. */
-const GENERAL: Readonly<Record<string, WaitCheck>> = {
+const GENERIC_CHECKS: Readonly<Record<string, WaitCheck>> = {
   ready: condition("Ready"),
   available: condition("Available"),
   complete: condition("Complete"),
   failed: condition("Failed"),
   created: exists,
-  deleted: () => not("it is there still"),
+  deleted: () => notYet("it is there still"),
 };
 
 /** The states that a test can wait for with this kind. */
-function wordsFor(kind: Kind): Readonly<Partial<Record<string, WaitCheck>>> {
-  const { created, deleted } = GENERAL;
+function checksForKind(kind: Kind): Readonly<Partial<Record<string, WaitCheck>>> {
+  const { created, deleted } = GENERIC_CHECKS;
   // the controller of a custom kind decides which conditions there are
-  if (!kind.schema.builtIn) return GENERAL;
-  const own = WORDS[kind.kind];
+  if (!kind.schema.builtIn) return GENERIC_CHECKS;
+  const own = CHECKS_BY_KIND[kind.kind];
   // an object without conditions, such as a ConfigMap, is ready when it exists
   if (!own) return { ready: exists, created, deleted };
-  return { ...own, ...(kind.kind === "Deployment" ? { available: GENERAL.available } : {}), created, deleted };
+  return { ...own, ...(kind.kind === "Deployment" ? { available: GENERIC_CHECKS.available } : {}), created, deleted };
 }
 
 /** The check for a state. Errors list the states of the kind. */
-export function judgeOf(kind: Kind, word: string): WaitCheck {
+export function createWaitCheck(kind: Kind, word: string): WaitCheck {
   const [head, type, status, ...rest] = word.split("=");
   if (head.toLowerCase() === "condition" && type && rest.length === 0) return condition(type, status);
-  const words = wordsFor(kind);
+  const words = checksForKind(kind);
   const found = Object.hasOwn(words, word.toLowerCase()) ? words[word.toLowerCase()] : undefined;
   if (found) return found;
   const known = [...Object.keys(words), "condition=TYPE"];

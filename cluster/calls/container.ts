@@ -2,30 +2,30 @@ import { PODS, type Pod } from "../../controllers/runtime/api.js";
 import { labelSelectorAsSelector, selectorFromSet } from "../../kinds/labels.js";
 import type { Pod as CorePod } from "../../kinds/schema/api/core.v1.js";
 import { badRequest } from "../../server/errors.js";
-import { containerOf } from "../../server/streams/place.js";
+import { resolveContainer } from "../../server/streams/place.js";
 import type { ContainerReference } from "../../server/streams/pods.js";
-import { nameOf, targetOf } from "./names.js";
+import { formatTarget, resolveTarget } from "./names.js";
 import type { CallContext } from "./parts.js";
 import type { ObjectLike } from "./types.js";
 
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
 /** Ranks pods: ready ones before running ones, and these before the rest. */
-const worth = ({ status }: Pod): number =>
+const podRank = ({ status }: Pod): number =>
   status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True") ? 2 : status?.phase === "Running" ? 1 : 0;
 
 /** The named pod, or the best pod of a workload. Source: kubectl's polymorphichelpers GetFirstPod. */
-async function podOf({ kinds, client }: CallContext, text: string | ObjectLike, inNamespace: string | undefined): Promise<Pod> {
-  const target = targetOf(kinds, text, inNamespace);
+async function resolvePod({ kinds, client }: CallContext, text: string | ObjectLike, inNamespace: string | undefined): Promise<Pod> {
+  const target = resolveTarget(kinds, text, inNamespace);
   const { kind, namespace, name } = target;
   if (kind.kind === "Pod") return client.resource<Pod>(PODS).get(namespace, name);
   const { spec } = await client.resource(kind).get(namespace, name);
   const isSet = kind.kind === "Service" || kind.kind === "ReplicationController";
-  if (!spec?.selector) throw badRequest(`${nameOf(target)} has no pods`);
+  if (!spec?.selector) throw badRequest(`${formatTarget(target)} has no pods`);
   const selector = isSet ? selectorFromSet(spec.selector) : labelSelectorAsSelector(spec.selector);
   const { items } = await client.resource<Pod>(PODS).list(namespace, { labelSelector: String(selector) });
-  const [best] = items.toSorted((a, b) => worth(b) - worth(a));
-  if (!best) throw badRequest(`${nameOf(target)} has no pods yet`);
+  const [best] = items.toSorted((a, b) => podRank(b) - podRank(a));
+  if (!best) throw badRequest(`${formatTarget(target)} has no pods yet`);
   return best;
 }
 
@@ -41,9 +41,9 @@ export async function findContainer(
   namespace: string | undefined,
   container: string | undefined,
 ): Promise<PodTarget> {
-  const pod = await podOf(parts, text, namespace);
+  const pod = await resolvePod(parts, text, namespace);
   const { name = "", namespace: at = "", uid = "", annotations } = pod.metadata;
   const found = pod as unknown as CorePod;
-  const chosen = containerOf(found, container ?? annotations?.[DEFAULT_CONTAINER] ?? pod.spec.containers[0].name);
+  const chosen = resolveContainer(found, container ?? annotations?.[DEFAULT_CONTAINER] ?? pod.spec.containers[0].name);
   return { pod: found, target: { namespace: at, pod: name, uid, container: chosen } };
 }

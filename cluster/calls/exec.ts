@@ -2,14 +2,14 @@ import { Readable } from "node:stream";
 import { badRequest } from "../../server/errors.js";
 import { isRunning } from "../../server/streams/containers.js";
 import { collectOutput } from "../../server/streams/output.js";
-import { checkCall, type OptionRule } from "../rules.js";
-import { signal } from "../signal.js";
+import { validateCallOptions, type OptionRule } from "../rules.js";
+import { createDeferred } from "../signal.js";
 import { findContainer } from "./container.js";
-import { CONTAINER, PLACE } from "./options.js";
+import { CONTAINER_RULE, NAMESPACE_RULES } from "./options.js";
 import type { CallContext } from "./parts.js";
-import type { Place, ObjectLike } from "./types.js";
+import type { NamespacedOptions, ObjectLike } from "./types.js";
 
-export interface ExecOptions extends Place {
+export interface ExecOptions extends NamespacedOptions {
   /** Default: the container that kubectl would choose, usually the first. */
   readonly container?: string;
   /** The standard input of the command. */
@@ -27,20 +27,20 @@ export interface ExecResult {
 export type Exec = (object: string | ObjectLike, command: readonly string[], options?: ExecOptions) => Promise<ExecResult>;
 
 const MAX_OUTPUT = 256 * 1024 * 1024;
-const STDIN: OptionRule = { is: "a text or bytes", fits: (value) => ["string", "object"].includes(typeof value) };
+const STDIN: OptionRule = { expected: "a text or bytes", isValid: (value) => ["string", "object"].includes(typeof value) };
 
 export const createExecCall = (parts: CallContext): Exec =>
   async function exec(text, command, options = {}) {
-    checkCall("exec", options, { ...PLACE, container: CONTAINER, stdin: STDIN });
+    validateCallOptions("exec", options, { ...NAMESPACE_RULES, container: CONTAINER_RULE, stdin: STDIN });
     if (!Array.isArray(command) || command.length === 0) throw badRequest('exec: the command is a list of words: ["ls", "/"], or ["sh", "-c", "ls | wc -l"]');
     if (!parts.pods) throw badRequest("exec: no kubelet runs in this cluster");
     const { pod, target } = await findContainer(parts, text, options.namespace, options.container);
     if (!isRunning(pod, target.container)) throw badRequest(`container ${target.container} of pod ${target.pod} does not run`);
-    const overflow = signal();
-    const [stdout, stderr] = [collectOutput(MAX_OUTPUT, overflow.give), collectOutput(MAX_OUTPUT, overflow.give)];
+    const overflow = createDeferred();
+    const [stdout, stderr] = [collectOutput(MAX_OUTPUT, overflow.fulfill), collectOutput(MAX_OUTPUT, overflow.fulfill)];
     const stdin = options.stdin === undefined ? undefined : Readable.from([Buffer.from(options.stdin)]);
     const session = await parts.pods.exec(target, command, { stdin, stdout: stdout.stream, stderr: stderr.stream }, undefined);
-    const code = await Promise.race([overflow.given, session.exited]);
+    const code = await Promise.race([overflow.promise, session.exited]);
     if (typeof code !== "number") {
       session.end();
       throw badRequest(`exec: the command wrote more than ${MAX_OUTPUT / 1024 / 1024} MiB of output`);

@@ -10,7 +10,7 @@ import { type Get, createGetCall, type ListCall, createListCall } from "./read.j
 import { type Wait, createWaitCall } from "./wait.js";
 
 /** Objects are named as in kubectl: `statefulset/db`, `sts/db`, `Pod/web-0`. They are in the namespace `default` unless `{ namespace }` names another. */
-export interface Calls {
+export interface ClusterMethods {
   readonly apply: Apply;
   readonly wait: Wait;
   readonly get: Get;
@@ -20,8 +20,8 @@ export interface Calls {
   readonly events: Events;
 }
 
-export function callsOf(plane: ControlPlane): Calls {
-  const { caller, informers, clock, time, why, pods, server, context } = plane;
+export function createClusterMethods(plane: ControlPlane): ClusterMethods {
+  const { libraryClient: caller, informers, clock, time, why, pods, server, context } = plane;
   const parts: CallContext = {
     kinds: server.services.kinds,
     client: caller,
@@ -47,7 +47,7 @@ export function callsOf(plane: ControlPlane): Calls {
 export type { ExecOptions, ExecResult } from "./exec.js";
 export type { LogOptions } from "./logs.js";
 export type { ListOptions } from "./read.js";
-export type { AnyObject, Place, Stored } from "./types.js";
+export type { AnyObject, NamespacedOptions, Stored } from "./types.js";
 export type { WaitOptions } from "./wait.js";
 export { WaitError } from "./waiterror.js";
-export type { KindWords } from "./words.js";
+export type { KindsByName } from "./words.js";

@@ -1,13 +1,13 @@
 import { badRequest } from "../../server/errors.js";
-import { withoutLog } from "../../server/streams/containers.js";
+import { validateContainerLogStatus } from "../../server/streams/containers.js";
 import type { LogStream } from "../../server/streams/pods.js";
-import { checkCall, type OptionRule } from "../rules.js";
+import { validateCallOptions, type OptionRule } from "../rules.js";
 import { findContainer } from "./container.js";
-import { CONTAINER, LINES, PLACE, SWITCH } from "./options.js";
+import { CONTAINER_RULE, LINE_COUNT_RULE, NAMESPACE_RULES, BOOLEAN_RULE } from "./options.js";
 import type { CallContext } from "./parts.js";
-import type { Place, ObjectLike } from "./types.js";
+import type { NamespacedOptions, ObjectLike } from "./types.js";
 
-export interface LogOptions extends Place {
+export interface LogOptions extends NamespacedOptions {
   /** Default: the container that kubectl would choose, usually the first. */
   readonly container?: string;
   /** The number of lines, counted from the end. */
@@ -28,34 +28,34 @@ export interface LogsCall {
 }
 
 const LOGS: Readonly<Record<keyof LogOptions, OptionRule>> = {
-  ...PLACE,
-  container: CONTAINER,
-  tail: LINES,
-  previous: SWITCH,
-  timestamps: SWITCH,
-  follow: SWITCH,
+  ...NAMESPACE_RULES,
+  container: CONTAINER_RULE,
+  tail: LINE_COUNT_RULE,
+  previous: BOOLEAN_RULE,
+  timestamps: BOOLEAN_RULE,
+  follow: BOOLEAN_RULE,
 };
 
-async function open(
+async function openLog(
   parts: CallContext,
   text: string | ObjectLike,
   { namespace, container, tail, previous = false, timestamps, follow }: LogOptions,
 ): Promise<LogStream> {
   if (!parts.pods) throw badRequest("logs: no kubelet runs in this cluster");
   const { pod, target } = await findContainer(parts, text, namespace, container);
-  const why = withoutLog(pod, target.container, previous);
+  const why = validateContainerLogStatus(pod, target.container, previous);
   if (why) throw badRequest(why);
   return parts.pods.logs(target, { container: target.container, tailLines: tail, previous, timestamps, follow });
 }
 
-async function textOf(log: LogStream): Promise<string> {
+async function readLogText(log: LogStream): Promise<string> {
   const decoder = new TextDecoder();
   let text = "";
   for await (const piece of log) text += decoder.decode(piece, { stream: true });
   return text + decoder.decode();
 }
 
-async function* linesOf(opened: () => Promise<LogStream>): AsyncGenerator<string, undefined> {
+async function* readLogLines(opened: () => Promise<LogStream>): AsyncGenerator<string, undefined> {
   const log = await opened();
   const decoder = new TextDecoder();
   let rest = "";
@@ -74,8 +74,8 @@ async function* linesOf(opened: () => Promise<LogStream>): AsyncGenerator<string
 export const createLogsCall = (parts: CallContext): LogsCall =>
   ((text: string | ObjectLike, options: LogOptions = {}) => {
     const start = async (): Promise<LogStream> => {
-      checkCall("logs", options, LOGS);
-      return open(parts, text, options);
+      validateCallOptions("logs", options, LOGS);
+      return openLog(parts, text, options);
     };
-    return options?.follow ? linesOf(start) : start().then(textOf);
+    return options?.follow ? readLogLines(start) : start().then(readLogText);
   }) as LogsCall;

@@ -9,7 +9,7 @@ import { type ManifestObject, readObjects, readPath } from "../data/read.js";
  * Whether a string is the text of manifests, and not a path. An object in YAML has more than one line, and one in JSON begins with a brace. So the result does
  * not depend on the files that exist.
  */
-export const isText = (given: string): boolean => /[\r\n]/.test(given) || /^\s*[[{]/.test(given);
+export const isManifestText = (given: string): boolean => /[\r\n]/.test(given) || /^\s*[[{]/.test(given);
 
 async function fromPath(place: string): Promise<ManifestObject[]> {
   if (/^https?:/.test(place)) throw badRequest(`apply: ${place} is not on this machine. Save it to a file first`);
@@ -25,13 +25,13 @@ async function fromPath(place: string): Promise<ManifestObject[]> {
 const isUrl = (given: unknown): given is URL => typeof given === "object" && given !== null && "href" in given && "protocol" in given;
 
 /** The objects of these manifests, in the same order. Errors say where the mistake is. */
-export async function manifestsIn(given: unknown): Promise<ManifestObject[]> {
+export async function loadManifests(given: unknown): Promise<ManifestObject[]> {
   if (Array.isArray(given)) {
     const found: ManifestObject[] = [];
-    for (const one of given) found.push(...(await manifestsIn(one)));
+    for (const one of given) found.push(...(await loadManifests(one)));
     return found;
   }
-  if (typeof given === "string") return isText(given) ? readObjects(given, "the text") : fromPath(given);
+  if (typeof given === "string") return isManifestText(given) ? readObjects(given, "the text") : fromPath(given);
   if (ArrayBuffer.isView(given)) return readObjects(given as Uint8Array, "the text");
   if (isUrl(given)) return fromPath(given.protocol === "file:" ? fileURLToPath(given) : given.href);
   if (typeof given !== "object" || given === null)

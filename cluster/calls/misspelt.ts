@@ -6,7 +6,7 @@ import type { TypeRef } from "../../kinds/schema/types.js";
 import { didYouMean } from "../../kinds/nearest.js";
 
 /** `spec.containers[0].imge` → spec, containers, [0], imge. A key of a map may contain dots, but there are no known fields below it. */
-const partsOf = (path: string): string[] => path.replaceAll("[", ".[").split(".");
+const splitFieldPath = (path: string): string[] => path.replaceAll("[", ".[").split(".");
 
 function builtInFields(struct: string, parents: readonly string[]): Iterable<string> {
   let at: TypeRef | undefined = { k: "struct", name: struct };
@@ -27,10 +27,10 @@ function customFields(structural: Structural | undefined, parents: readonly stri
 }
 
 /** An error of strict decoding, with the most similar field: `unknown field "spec.replcas". Did you mean "replicas"?` */
-export function withNearest(schema: KindSchema, finding: string): string {
+export function withFieldSuggestion(schema: KindSchema, finding: string): string {
   const path = /^unknown field "(.+)"$/.exec(finding)?.[1];
   if (!path) return finding;
-  const parts = partsOf(path);
+  const parts = splitFieldPath(path);
   const name = parts.pop() ?? "";
   return finding + didYouMean(name, schema.builtIn ? builtInFields(schema.name, parts) : customFields(schema.structural, parts)).replace(/^ /, ". ");
 }

@@ -1,24 +1,24 @@
 /** The options that the methods accept. */
-import { flag, isObject, isText, type OptionRule, text } from "../rules.js";
-import type { Place } from "./types.js";
+import { flag, isObject, isNonEmptyString, type OptionRule, text } from "../rules.js";
+import type { NamespacedOptions } from "./types.js";
 
-export const PLACE: Readonly<Record<keyof Place, OptionRule>> = { namespace: { ...text, is: "the name of a namespace" } };
+export const NAMESPACE_RULES: Readonly<Record<keyof NamespacedOptions, OptionRule>> = { namespace: { ...text, expected: "the name of a namespace" } };
 
 /** Accepts any value as a boolean, except for non-empty text. */
-export const SWITCH: OptionRule = { ...flag, fits: (value) => typeof value !== "string" || value === "" };
-export const LINES: OptionRule = { is: "a number of lines", fits: (value) => Number.isInteger(Number(value)) && typeof value !== "boolean" };
-export const CONTAINER: OptionRule = { ...text, is: "the name of a container" };
+export const BOOLEAN_RULE: OptionRule = { ...flag, isValid: (value) => typeof value !== "string" || value === "" };
+export const LINE_COUNT_RULE: OptionRule = { expected: "a number of lines", isValid: (value) => Number.isInteger(Number(value)) && typeof value !== "boolean" };
+export const CONTAINER_RULE: OptionRule = { ...text, expected: "the name of a container" };
 
 /** The longest time for a timer in Node: longer ones fire at once. */
-const LONGEST_MS = 2 ** 31 - 1;
-export const PATIENCE: OptionRule = {
-  is: "a number of milliseconds, 24 days at most",
-  fits: (value) => (typeof value === "number" || isText(value)) && Number(value) <= LONGEST_MS,
+const MAX_TIMER_MS = 2 ** 31 - 1;
+export const TIMEOUT_RULE: OptionRule = {
+  expected: "a number of milliseconds, 24 days at most",
+  isValid: (value) => (typeof value === "number" || isNonEmptyString(value)) && Number(value) <= MAX_TIMER_MS,
 };
 
 /** `{ app: "web" }`, or the text of a selector. */
-export const SELECTOR: OptionRule = {
-  is: 'a selector: { app: "web" }, or "app=web"',
-  fits: (value) =>
+export const SELECTOR_RULE: OptionRule = {
+  expected: 'a selector: { app: "web" }, or "app=web"',
+  isValid: (value) =>
     typeof value === "string" || (isObject(value) && Object.values(value as object).every((one) => ["string", "number", "boolean"].includes(typeof one))),
 };

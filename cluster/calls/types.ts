@@ -1,6 +1,6 @@
 /** The types of objects and of their names. */
 import type { ObjectMeta } from "../../kinds/object.js";
-import type { KindWords } from "./words.js";
+import type { KindsByName } from "./words.js";
 
 /** The metadata that every object in a cluster has. */
 interface StoredMeta extends ObjectMeta {
@@ -23,10 +23,10 @@ export interface AnyObject {
 }
 
 /** `sts` → StatefulSet. */
-export type OfWord<Word extends string> = Lowercase<Word> extends keyof KindWords ? Stored<KindWords[Lowercase<Word>]> : AnyObject;
+export type ObjectForKind<Word extends string> = Lowercase<Word> extends keyof KindsByName ? Stored<KindsByName[Lowercase<Word>]> : AnyObject;
 
 /** `sts/db` → StatefulSet. */
-export type OfName<Name extends string> = Name extends `${infer Word}/${string}` ? OfWord<Word> : AnyObject;
+export type ObjectForName<Name extends string> = Name extends `${infer Word}/${string}` ? ObjectForKind<Word> : AnyObject;
 
 /** An object that was applied or read, in place of its name. */
 export interface ObjectLike {
@@ -36,7 +36,7 @@ export interface ObjectLike {
 }
 
 /** The namespace of an object. */
-export interface Place {
+export interface NamespacedOptions {
   /** Default: `default`. */
   readonly namespace?: string;
 }

@@ -4,10 +4,10 @@ import type { Reason } from "../why.js";
 import type { ObjectTarget } from "./names.js";
 import type { CallContext } from "./parts.js";
 
-function* claimsIn(reasons: readonly Reason[]): Iterable<Reason["about"]> {
+function* blockingClaims(reasons: readonly Reason[]): Iterable<Reason["about"]> {
   for (const { about, below } of reasons) {
     if (about.kind === "PersistentVolumeClaim") yield about;
-    yield* claimsIn(below);
+    yield* blockingClaims(below);
   }
 }
 
@@ -17,7 +17,7 @@ export async function explainMissingClass({ informers, why }: CallContext, { kin
   if (classes.some(isDefaultClass)) return undefined;
   const { reasons } = await why(`${kind.resource}.${kind.version}.${kind.group}/${name}`, { namespace }).catch(() => ({ reasons: [] }));
   const claims = informers.informer({ group: "", version: "v1", resource: "persistentvolumeclaims" });
-  for (const claim of claimsIn(reasons)) {
+  for (const claim of blockingClaims(reasons)) {
     const spec = claims.get(claim.namespace ?? "", claim.name)?.spec;
     if (!spec || spec.storageClassName !== undefined || spec.volumeName) continue;
     const [first] = classes;

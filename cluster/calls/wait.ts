@@ -1,20 +1,20 @@
 import type { ManualClock } from "../../controllers/runtime/clock.js";
 import { cloneJson } from "../../apimachinery/exact.js";
 import type { KubeObject } from "../../kinds/object.js";
-import { checkCall } from "../rules.js";
-import { judgeOf, type WaitVerdict, type WaitCondition } from "./conditions.js";
-import { type ObjectTarget, targetOf } from "./names.js";
-import { PATIENCE, PLACE } from "./options.js";
+import { validateCallOptions } from "../rules.js";
+import { createWaitCheck, type WaitVerdict, type WaitCondition } from "./conditions.js";
+import { type ObjectTarget, resolveTarget } from "./names.js";
+import { TIMEOUT_RULE, NAMESPACE_RULES } from "./options.js";
 import type { CallContext } from "./parts.js";
 import { describeFailure } from "./reasons.js";
 import { explainMissingClass } from "./volumes.js";
-import type { AnyObject, OfName, Place, ObjectLike } from "./types.js";
+import type { AnyObject, ObjectForName, NamespacedOptions, ObjectLike } from "./types.js";
 import { WaitError } from "./waiterror.js";
 
 // Saved when the module is loaded, because a test may replace the timers.
-const { setTimeout: later, clearTimeout: forget } = globalThis;
+const { setTimeout: realSetTimeout, clearTimeout: realClearTimeout } = globalThis;
 
-export interface WaitOptions extends Place {
+export interface WaitOptions extends NamespacedOptions {
   /** The time limit in milliseconds of real time. Default: 4000, so that the error comes before the test's own time limit. */
   readonly timeoutMs?: number;
 }
@@ -24,7 +24,7 @@ export interface WaitOptions extends Place {
  * changed.
  */
 // biome-ignore lint/suspicious/noExplicitAny: as in AnyObject
-type Looked<T> = string extends keyof T ? T & { status: { conditions: any[]; [field: string]: any } } : T;
+type WithConditions<T> = string extends keyof T ? T & { status: { conditions: any[]; [field: string]: any } } : T;
 
 /** null and undefined mean false, as in `(pod) => pod.status?.conditions?.some(…)`. */
 type LooseBoolean = boolean | null | undefined;
@@ -39,7 +39,7 @@ export interface Wait {
    * Resolves to the object. With a manual clock, it moves the time to the next timers, by an hour at most. Throws a WaitError after the time limit, which says
    * what the object waits for.
    */
-  <const Name extends string>(object: Name, until: WaitCondition | WaitPredicate<Looked<OfName<Name>>>, options?: WaitOptions): Promise<OfName<Name>>;
+  <const Name extends string>(object: Name, until: WaitCondition | WaitPredicate<WithConditions<ObjectForName<Name>>>, options?: WaitOptions): Promise<ObjectForName<Name>>;
   /** The same for an object that was applied or read. */
   <T extends ObjectLike>(object: T, until: WaitCondition | WaitPredicate<T>, options?: WaitOptions): Promise<T>;
   /** The same for custom kinds. */
@@ -48,19 +48,19 @@ export interface Wait {
 
 const TIMEOUT_MS = 4000;
 /** How far a manual clock is moved: as far as by `settle`. */
-const WITHIN_MS = 3_600_000;
+const MAX_ADVANCE_MS = 3_600_000;
 
 /** States that an object without its volumes cannot reach. */
-const OF_VOLUMES: readonly string[] = ["ready", "available", "running", "complete", "bound"] satisfies WaitCondition[];
+const STATES_NEEDING_VOLUMES: readonly string[] = ["ready", "available", "running", "complete", "bound"] satisfies WaitCondition[];
 /** For this long, the test may still create what is missing, such as a StorageClass. A caller that wants to wait longer sets `timeoutMs`. */
-const HOPE_MS = 1000;
+const FAIL_FAST_DELAY_MS = 1000;
 
-type PatientJudge = (object: KubeObject) => WaitVerdict | Promise<WaitVerdict>;
+type AsyncWaitCheck = (object: KubeObject) => WaitVerdict | Promise<WaitVerdict>;
 
 const isPromise = <T>(given: T | Promise<T>): given is Promise<T> => typeof (given as Promise<T> | undefined)?.then === "function";
 
-const byFunction =
-  (holds: WaitPredicate<AnyObject>): PatientJudge =>
+const checkFromPredicate =
+  (holds: WaitPredicate<AnyObject>): AsyncWaitCheck =>
   (object) => {
     const verdict = (held: LooseBoolean): WaitVerdict => Boolean(held) || { because: "" };
     const held = holds(cloneJson(object) as AnyObject);
@@ -69,41 +69,41 @@ const byFunction =
 
 export function createWaitCall(parts: CallContext): Wait {
   return (async (text: string | ObjectLike, until: string | WaitPredicate<AnyObject>, options: WaitOptions = {}): Promise<unknown> => {
-    checkCall("wait", options, { ...PLACE, timeoutMs: PATIENCE });
+    validateCallOptions("wait", options, { ...NAMESPACE_RULES, timeoutMs: TIMEOUT_RULE });
     const { timeoutMs = TIMEOUT_MS } = options;
-    const target = targetOf(parts.kinds, text, options.namespace);
+    const target = resolveTarget(parts.kinds, text, options.namespace);
     const isFunction = typeof until === "function";
-    const judge: PatientJudge = isFunction ? byFunction(until) : judgeOf(target.kind, String(until));
-    const goes = !isFunction && until.toLowerCase() === "deleted";
-    const hopeless = (): Promise<string | undefined> => explainMissingClass(parts, target);
-    const isHasty = options.timeoutMs === undefined && !isFunction && OF_VOLUMES.includes(until.toLowerCase());
-    const { reached, verdict } = await watch(parts, target, { judge, goes, timeoutMs, hopeless: isHasty ? hopeless : undefined });
-    if (reached) return goes ? undefined : cloneJson(reached.object);
+    const check: AsyncWaitCheck = isFunction ? checkFromPredicate(until) : createWaitCheck(target.kind, String(until));
+    const expectsDeletion = !isFunction && until.toLowerCase() === "deleted";
+    const findPermanentBlocker = (): Promise<string | undefined> => explainMissingClass(parts, target);
+    const isHasty = options.timeoutMs === undefined && !isFunction && STATES_NEEDING_VOLUMES.includes(until.toLowerCase());
+    const { reached, verdict } = await watchUntil(parts, target, { check, expectsDeletion, timeoutMs, findPermanentBlocker: isHasty ? findPermanentBlocker : undefined });
+    if (reached) return expectsDeletion ? undefined : cloneJson(reached.object);
     const wanted = isFunction ? "as the function wants it" : until;
     const when = verdict !== true && verdict.never ? "and will not be" : `after ${timeoutMs / 1000} s`;
     const because = verdict === true ? "" : verdict.because;
-    throw new WaitError(await describeFailure(parts, target, wanted, when, (await hopeless()) ?? because));
+    throw new WaitError(await describeFailure(parts, target, wanted, when, (await findPermanentBlocker()) ?? because));
   }) as Wait;
 }
 
-interface WaitEnd {
+interface WaitOutcome {
   /** Undefined after the time limit. */
   readonly reached?: { readonly object?: KubeObject };
   readonly verdict: WaitVerdict;
 }
 
 /** The state that a test waits for. */
-interface Awaited {
-  readonly judge: PatientJudge;
+interface WaitGoal {
+  readonly check: AsyncWaitCheck;
   /** The object is expected to be deleted. */
-  readonly goes: boolean;
+  readonly expectsDeletion: boolean;
   readonly timeoutMs: number;
   /** Says why the object cannot become as wanted by itself. */
-  hopeless?(): Promise<string | undefined>;
+  findPermanentBlocker?(): Promise<string | undefined>;
 }
 
 /** Checks the object whenever it changes. */
-function watch(parts: CallContext, { kind, namespace, name }: ObjectTarget, { judge, goes, timeoutMs, hopeless }: Awaited): Promise<WaitEnd> {
+function watchUntil(parts: CallContext, { kind, namespace, name }: ObjectTarget, { check, expectsDeletion, timeoutMs, findPermanentBlocker }: WaitGoal): Promise<WaitOutcome> {
   const informer = parts.informers.informer(kind);
   const uid = informer.get(namespace, name)?.metadata.uid;
   return new Promise((resolve, reject) => {
@@ -112,8 +112,8 @@ function watch(parts: CallContext, { kind, namespace, name }: ObjectTarget, { ju
     let unhandle = (): void => {};
     const finish = (end: () => void): void => {
       isOver = true;
-      forget(limit);
-      forget(hope);
+      realClearTimeout(limit);
+      realClearTimeout(hope);
       unhandle();
       end();
     };
@@ -131,8 +131,8 @@ function watch(parts: CallContext, { kind, namespace, name }: ObjectTarget, { ju
     const look = (object: KubeObject | undefined): void => {
       if (isOver) return;
       try {
-        const isGone = goes && (!object || object.metadata.uid !== uid);
-        const found = isGone || (object ? judge(object) : { because: "there is no such object" });
+        const isGone = expectsDeletion && (!object || object.metadata.uid !== uid);
+        const found = isGone || (object ? check(object) : { because: "there is no such object" });
         if (isPromise(found)) judging = found.then((one) => take(one, object)).catch(fail);
         else take(found, object);
       } catch (error) {
@@ -140,12 +140,12 @@ function watch(parts: CallContext, { kind, namespace, name }: ObjectTarget, { ju
       }
     };
     // the timer does not keep the process alive
-    const limit = later(() => finish(() => resolve({ verdict })), timeoutMs).unref();
+    const limit = realSetTimeout(() => finish(() => resolve({ verdict })), timeoutMs).unref();
     const giveUp = async (): Promise<void> => {
-      const because = await hopeless?.();
+      const because = await findPermanentBlocker?.();
       if (because !== undefined) take({ because, never: true }, undefined);
     };
-    const hope = hopeless && later(() => giveUp().catch(fail), HOPE_MS).unref();
+    const hope = findPermanentBlocker && realSetTimeout(() => giveUp().catch(fail), FAIL_FAST_DELAY_MS).unref();
     look(informer.get(namespace, name));
     if (isOver) return;
     const isIt = ({ metadata }: KubeObject): boolean => metadata.name === name && (metadata.namespace ?? "") === namespace;
@@ -156,7 +156,7 @@ function watch(parts: CallContext, { kind, namespace, name }: ObjectTarget, { ju
     });
     // the limit may have passed while the function was running
     if (isOver) unhandle();
-    move(parts, async () => {
+    advanceManualClock(parts, async () => {
       await judging;
       return isOver;
     }).catch(reject);
@@ -164,10 +164,10 @@ function watch(parts: CallContext, { kind, namespace, name }: ObjectTarget, { ju
 }
 
 /** Moves a manual clock to the next timer, again and again. In between it waits in real time, so that a test's own operator can act. */
-async function move({ clock, time }: CallContext, isOver: () => Promise<boolean>): Promise<void> {
+async function advanceManualClock({ clock, time }: CallContext, isOver: () => Promise<boolean>): Promise<void> {
   if (!time) return;
   const manual = clock as ManualClock;
-  const until = manual.now() + WITHIN_MS;
+  const until = manual.now() + MAX_ADVANCE_MS;
   await time.advance(0);
   for (let next = manual.wanted(); !(await isOver()) && next !== undefined && next <= until; next = manual.wanted())
     await time.advance(Math.max(0, next - manual.now()));

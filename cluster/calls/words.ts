@@ -21,7 +21,7 @@ import type * as schedulingV1 from "../../kinds/schema/api/scheduling.v1.js";
 import type * as storageV1 from "../../kinds/schema/api/storage.v1.js";
 
 /** The built-in kinds by the words that kubectl knows them by. */
-export interface KindWords {
+export interface KindsByName {
   apiservice: apiregistrationV1.APIService;
   apiservices: apiregistrationV1.APIService;
   binding: coreV1.Binding;

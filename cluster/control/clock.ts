@@ -1,9 +1,9 @@
 import { badRequest } from "../../server/errors.js";
-import { type ControlRoutes, required } from "../../server/http/control.js";
+import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { ControlPlane } from "../controlplane.js";
 import { isSkipping } from "../skipping/clock.js";
 import type { ManualTime } from "../time.js";
-import { duration, durationIn } from "./parameters.js";
+import { parseDurationMs, durationParameter } from "./parameters.js";
 
 /** Reads and moves the cluster's clock. */
 export function clockRoutes({ clock, time }: Pick<ControlPlane, "clock" | "time">): ControlRoutes {
@@ -16,9 +16,9 @@ export function clockRoutes({ clock, time }: Pick<ControlPlane, "clock" | "time"
   return {
     "GET clock": () => stand(),
     "POST clock/advance": async (query) => {
-      await manual().advance(duration(required(query, "by")));
+      await manual().advance(parseDurationMs(requiredParameter(query, "by")));
       return stand();
     },
-    "POST clock/settle": async (query) => stand(await manual().settle(durationIn(query, "within"))),
+    "POST clock/settle": async (query) => stand(await manual().settle(durationParameter(query, "within"))),
   };
 }

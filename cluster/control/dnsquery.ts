@@ -11,7 +11,7 @@ import { badRequest } from "../../server/errors.js";
 import { ENDPOINT_SLICES, PODS, SERVICES } from "../../controllers/runtime/api.js";
 
 /** The answer of `GET /mockube/dns/query`. */
-export interface DnsQuery {
+export interface DnsQueryResult {
   readonly from: { readonly namespace: string; readonly pod?: string } & Stub;
   /** The names in the order in which they were tried, without the last dot. */
   readonly tried: readonly { readonly name: string; readonly rcode: string; readonly records: number }[];
@@ -39,11 +39,11 @@ function endpointLine({ addresses, hostname, conditions, targetRef }: SliceEndpo
   return `${(addresses ?? []).join(" ")}${hostname ? ` ${hostname}` : ""} ${conditions?.ready === false ? "not ready" : "ready"}${of}`;
 }
 
-const isCalled = ({ addresses, hostname, targetRef }: SliceEndpoint, name: string): boolean =>
+const endpointHasName = ({ addresses, hostname, targetRef }: SliceEndpoint, name: string): boolean =>
   hostname === name || targetRef?.name === name || (addresses ?? []).some((address) => address.replace(/[.:]/g, "-") === name);
 
 /** For a service: the Service, its EndpointSlices and their targets. For a single endpoint: the objects that list it. */
-async function objectsOf(client: Client, { namespace, service, endpoint: one }: ServiceTarget): Promise<string[]> {
+async function describeBackingObjects(client: Client, { namespace, service, endpoint: one }: ServiceTarget): Promise<string[]> {
   const { items } = await client.resource(SERVICES).list(namespace, { fieldSelector: `metadata.name=${service}` });
   const slices = await client.resource(ENDPOINT_SLICES).list(namespace, { labelSelector: `kubernetes.io/service-name=${service}` });
   const specOf = ({ spec }: KubeObject) => spec as { readonly type?: string; readonly clusterIP?: string; readonly externalName?: string };
@@ -56,14 +56,14 @@ async function objectsOf(client: Client, { namespace, service, endpoint: one }: 
     ...slices.items.flatMap((slice) => {
       const name = `EndpointSlice ${namespace}/${slice.metadata.name}`;
       const endpoints = (slice.endpoints ?? []) as readonly SliceEndpoint[];
-      if (one !== undefined) return endpoints.filter((endpoint) => isCalled(endpoint, one)).map((endpoint) => `${name}: ${endpointLine(endpoint)}`);
+      if (one !== undefined) return endpoints.filter((endpoint) => endpointHasName(endpoint, one)).map((endpoint) => `${name}: ${endpointLine(endpoint)}`);
       return endpoints.length === 0 ? [`${name}: no endpoints`] : endpoints.map((endpoint) => `${name}: ${endpointLine(endpoint)}`);
     }),
   ];
 }
 
 /** Sends a query as a pod would, and explains the answer. Errors: 400 for an invalid query, 404 for a pod that does not exist. */
-export async function dnsQuery(query: URLSearchParams, dns: DnsResponder, client: Client, domain: string): Promise<DnsQuery> {
+export async function dnsQuery(query: URLSearchParams, dns: DnsResponder, client: Client, domain: string): Promise<DnsQueryResult> {
   const name = query.get("name") ?? "";
   const type = typeNumber(query.get("type") ?? "A");
   if (name === "") throw badRequest("parameter name is required");
@@ -72,10 +72,10 @@ export async function dnsQuery(query: URLSearchParams, dns: DnsResponder, client
   const [namespace, pod] = (query.get("from") || "default").split("/");
   const spec = pod ? ((await client.resource(PODS).get(namespace, pod)).spec as PodDns) : undefined;
   const stub = stubOf(namespace, domain, spec);
-  const tried: DnsQuery["tried"][number][] = [];
+  const tried: DnsQueryResult["tried"][number][] = [];
   let last: { readonly name: string; readonly answer: DnsAnswer } | undefined;
   for (const candidate of stub.cluster ? candidates(name, stub) : []) {
-    const answer = await askFor(dns, candidate, type);
+    const answer = await lookUp(dns, candidate, type);
     tried.push({ name: candidate, rcode: rcodeName(answer.rcode), records: answer.answers.length });
     last = { name: candidate, answer };
     if (answer.answers.length > 0) break;
@@ -86,7 +86,7 @@ export async function dnsQuery(query: URLSearchParams, dns: DnsResponder, client
     return { from, tried, name, type: typeName(type), rcode: "", answers: [], additionals: [], plugin: undefined, rule, objects: [] };
   }
   // if no name is found, the answer to the first one is the most useful
-  const told = last.answer.answers.length > 0 ? last : { name: tried[0].name, answer: await askFor(dns, tried[0].name, type) };
+  const told = last.answer.answers.length > 0 ? last : { name: tried[0].name, answer: await lookUp(dns, tried[0].name, type) };
   const { rule, place } = explain(told.name, type, told.answer, dns.zone, domain);
   return {
     from,
@@ -98,11 +98,11 @@ export async function dnsQuery(query: URLSearchParams, dns: DnsResponder, client
     additionals: told.answer.additionals.map(recordText),
     plugin: told.answer.by,
     rule,
-    objects: place ? await objectsOf(client, place) : [],
+    objects: place ? await describeBackingObjects(client, place) : [],
   };
 }
 
-async function askFor(dns: DnsResponder, name: string, type: number): Promise<DnsAnswer> {
+async function lookUp(dns: DnsResponder, name: string, type: number): Promise<DnsAnswer> {
   const labels = labelsOf(name);
   const question = { labels, type, class: CLASS_IN };
   return dns.ask({

@@ -1,13 +1,13 @@
 import type { ControlRoutes } from "../../server/http/control.js";
-import { required } from "../../server/http/control.js";
+import { requiredParameter } from "../../server/http/control.js";
 import { notFound } from "../../server/errors.js";
 import { FAULT_OPTION_TYPES } from "../../server/faults/options.js";
 import type { ClusterFaults, FaultOptions } from "../faults.js";
 
-const SWITCHES: Readonly<Record<string, boolean>> = { true: true, false: false };
+const BOOLEANS: Readonly<Record<string, boolean>> = { true: true, false: false };
 
 /** Reads the options of a fault from a URL: `verb=update&resource=pods&error=409&times=3`. A repeated name makes a list. The options are checked later. */
-function faultFrom(query: URLSearchParams): FaultOptions {
+function parseFaultQuery(query: URLSearchParams): FaultOptions {
   const options: Record<string, unknown> = {};
   for (const name of new Set(query.keys())) {
     const texts = query.getAll(name);
@@ -15,7 +15,7 @@ function faultFrom(query: URLSearchParams): FaultOptions {
     const type = FAULT_OPTION_TYPES.get(name);
     if (texts.length > 1) options[name] = texts;
     else if (type === "number" || (type === "duration" && /^\d+$/.test(text))) options[name] = text.trim() === "" ? text : Number(text);
-    else if (type === "boolean") options[name] = SWITCHES[text] ?? text;
+    else if (type === "boolean") options[name] = BOOLEANS[text] ?? text;
     else options[name] = text;
   }
   return options as unknown as FaultOptions;
@@ -25,11 +25,11 @@ function faultFrom(query: URLSearchParams): FaultOptions {
 export const faultRoutes = (faults: ClusterFaults): ControlRoutes => ({
   "GET faults": () => ({ faults: faults.list() }),
   "POST faults": async (query) => {
-    const { id } = await faults.add(faultFrom(query));
+    const { id } = await faults.add(parseFaultQuery(query));
     return { id };
   },
   "DELETE faults": async (query) => {
-    const id = required(query, "id");
+    const id = requiredParameter(query, "id");
     if (!(await faults.end(id))) throw notFound({ group: "mockube.dev", resource: "faults" }, id);
     return { id };
   },

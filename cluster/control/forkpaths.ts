@@ -11,17 +11,17 @@ export interface ForkHandle {
 }
 
 /** The beginning of the forks' paths. */
-export const BELOW = "/mockube/forks/";
+export const FORK_PATH_PREFIX = "/mockube/forks/";
 
 /** Forwards requests for forks before the server handles them itself. */
-export function leadToForks(server: Server, { forks }: Pick<ControlPlane, "forks">): void {
+export function routeForkRequests(server: Server, { forks }: Pick<ControlPlane, "forks">): void {
   for (const event of ["request", "upgrade"]) {
     const own = server.listeners(event);
     server.removeAllListeners(event);
     server.on(event, (request: IncomingMessage, answer: ServerResponse | Socket, ...rest: unknown[]) => {
       const { url = "" } = request;
-      const end = url.startsWith(BELOW) ? url.indexOf("/", BELOW.length) : -1;
-      const fork = end < 0 ? undefined : forks.get(url.slice(BELOW.length, end));
+      const end = url.startsWith(FORK_PATH_PREFIX) ? url.indexOf("/", FORK_PATH_PREFIX.length) : -1;
+      const fork = end < 0 ? undefined : forks.get(url.slice(FORK_PATH_PREFIX.length, end));
       if (!fork) {
         for (const listen of own) listen.call(server, request, answer, ...rest);
         return;

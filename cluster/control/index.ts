@@ -1,10 +1,10 @@
 /** The control API: what clients in any language can ask of a cluster beyond the Kubernetes API. Each subject has a file. */
 import type { ControlRoutes } from "../../server/http/control.js";
-import { callsOf } from "../calls/index.js";
+import { createClusterMethods } from "../calls/index.js";
 import type { ControlPlane } from "../controlplane.js";
 import { runRoutes } from "../run/index.js";
 import { trackCalls } from "../skipping/heard.js";
-import { snapshotsOf } from "../snapshots/index.js";
+import { createSnapshots } from "../snapshots/index.js";
 import { clockRoutes } from "./clock.js";
 import { dnsRoutes } from "./dns.js";
 import { faultRoutes } from "./faults.js";
@@ -18,15 +18,15 @@ import { waitRoutes } from "./wait.js";
 import { whyRoutes } from "./why.js";
 
 /** The routes of one cluster, the same for HTTP and gRPC. */
-export const controlOf = (plane: ControlPlane): ControlRoutes => (plane.control ??= make(plane));
+export const getControlRoutes = (plane: ControlPlane): ControlRoutes => (plane.control ??= createControlRoutes(plane));
 
-function make(plane: ControlPlane): ControlRoutes {
-  const { clock, audience, common, wake, late } = plane;
-  const calls = callsOf(plane);
+function createControlRoutes(plane: ControlPlane): ControlRoutes {
+  const { clock, auditBroadcaster: audience, common, wake, late } = plane;
+  const calls = createClusterMethods(plane);
   const { apply, wait } = trackCalls(clock, calls);
   return {
     ...forkRoutes(plane),
-    ...snapshotRoutes(snapshotsOf(plane)),
+    ...snapshotRoutes(createSnapshots(plane)),
     ...clockRoutes(plane),
     ...loadRoutes(apply),
     ...waitRoutes(wait),

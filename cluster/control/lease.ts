@@ -2,7 +2,7 @@ import { systemClock } from "../../controllers/runtime/clock.js";
 import type { Timer } from "../../controllers/runtime/types.js";
 
 /** Keeps something while it is used, and for some time after. */
-export interface Lease {
+export interface IdleLease {
   /** Marks it as used until the returned function is called. */
   hold(): () => void;
   /** Ends the lease without calling `onIdle`. */
@@ -10,7 +10,7 @@ export interface Lease {
 }
 
 /** Calls `onIdle` once, when there was no user for `idleMs`. It uses the machine's clock, because the users are outside the cluster. */
-export function createLease(idleMs: number, onIdle: () => void): Lease {
+export function createIdleLease(idleMs: number, onIdle: () => void): IdleLease {
   let holders = 0;
   let isOver = false;
   let timer: Timer | undefined;

@@ -3,7 +3,7 @@ import { parseDuration, TimeError } from "../../kinds/time.js";
 import { badRequest } from "../../server/errors.js";
 
 /** Reads a duration in Go's format as whole milliseconds. Throws 400 if it is invalid or negative. */
-export function duration(text: string): number {
+export function parseDurationMs(text: string): number {
   try {
     const ms = parseDuration(text);
     if (ms < 0) throw badRequest(`time does not go back: ${text}`);
@@ -15,7 +15,7 @@ export function duration(text: string): number {
 }
 
 /** Undefined if the parameter is absent. */
-export const durationIn = (query: URLSearchParams, name: string): number | undefined => {
+export const durationParameter = (query: URLSearchParams, name: string): number | undefined => {
   const text = query.get(name);
-  return text ? duration(text) : undefined;
+  return text ? parseDurationMs(text) : undefined;
 };

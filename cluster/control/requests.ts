@@ -1,29 +1,29 @@
 import { Readable } from "node:stream";
 import type { KindCatalogue } from "../../kinds/catalogue.js";
-import { type Audience, type AuditPolicy, createTrail, FORMATS } from "../../server/audit/index.js";
+import { type AuditBroadcaster, type AuditPolicy, createAuditSink, FORMATS } from "../../server/audit/index.js";
 import { badRequest } from "../../server/errors.js";
 import { type RequestSelection, SELECTION } from "../../server/faults/selection.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import { type Requests, createRequestFilter } from "../recorded.js";
+import { type RecordedRequests, createRequestFilter } from "../recorded.js";
 
 /** The most that a client may leave unread. */
 const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
 
 /** A repeated name makes a list. */
-const selectionIn = (query: URLSearchParams, names: readonly string[]): RequestSelection =>
+const parseRequestSelection = (query: URLSearchParams, names: readonly string[]): RequestSelection =>
   Object.fromEntries(names.filter((name) => query.has(name)).map((name) => [name, query.getAll(name)]));
 
 /**
  * The requests so far: `POST /mockube/requests/recorded` forgets them and starts recording again, `GET` returns those that match, such as
  * `?verb=patch&resource=pods`.
  */
-export const recordedRoutes = (requests: Requests): ControlRoutes => ({
+export const recordedRoutes = (requests: RecordedRequests): ControlRoutes => ({
   "POST requests/recorded"() {
     requests.clear();
     return { items: [] };
   },
   "GET requests/recorded": (query) => ({
-    items: requests(selectionIn(query, [...query.keys()])),
+    items: requests(parseRequestSelection(query, [...query.keys()])),
     dropped: requests.dropped,
   }),
 });
@@ -32,11 +32,11 @@ export const recordedRoutes = (requests: Requests): ControlRoutes => ({
  * `GET /mockube/requests`: all requests from now on, as audit events, one on each line; with `objects` also their bodies. `?verb=patch&resource=pods`: only
  * requests that match.
  */
-export const requestRoutes = (audience: Audience, now: () => number, kinds: KindCatalogue): ControlRoutes => ({
+export const requestRoutes = (audience: AuditBroadcaster, now: () => number, kinds: KindCatalogue): ControlRoutes => ({
   "GET requests"(query) {
     const objects = query.get("objects") ?? "false";
     if (!["true", "false"].includes(objects)) throw badRequest("objects must be true or false");
-    const selection = selectionIn(query, SELECTION);
+    const selection = parseRequestSelection(query, SELECTION);
     const isMeant = Object.keys(selection).length > 0 ? createRequestFilter(selection, kinds) : () => true;
     const policy: AuditPolicy = {
       omitStages: ["RequestReceived"],
@@ -49,8 +49,8 @@ export const requestRoutes = (audience: Audience, now: () => number, kinds: Kind
         done(error);
       },
     });
-    const leave = audience.join(
-      createTrail(policy, now, [
+    const leave = audience.subscribe(
+      createAuditSink(policy, now, [
         (event) => {
           if (!isMeant(event)) return;
           if (lines.readableLength > MAX_UNREAD_BYTES) lines.destroy();

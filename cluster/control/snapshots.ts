@@ -1,13 +1,13 @@
-import { type ControlRoutes, required } from "../../server/http/control.js";
+import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { Snapshots } from "../snapshots/index.js";
 
 /** Makes snapshots and restores them. */
 export const snapshotRoutes = (snapshots: Snapshots): ControlRoutes => ({
   "GET snapshots": async () => ({ snapshots: await snapshots.list() }),
-  "POST snapshots": (query) => snapshots.save(required(query, "name")),
-  "POST snapshots/restore": (query) => snapshots.restore(required(query, "name")),
+  "POST snapshots": (query) => snapshots.save(requiredParameter(query, "name")),
+  "POST snapshots/restore": (query) => snapshots.restore(requiredParameter(query, "name")),
   "DELETE snapshots": async (query) => {
-    const { name } = await snapshots.remove(required(query, "name"));
+    const { name } = await snapshots.remove(requiredParameter(query, "name"));
     return { name };
   },
 });

@@ -1,12 +1,12 @@
 import { badRequest } from "../../server/errors.js";
-import { type ControlRoutes, required } from "../../server/http/control.js";
-import type { Credential, UserOptions } from "../users.js";
-import { durationIn } from "./parameters.js";
+import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
+import type { UserCredential, UserOptions } from "../users.js";
+import { durationParameter } from "./parameters.js";
 
-export const userRoutes = (make: (options: UserOptions) => Credential): ControlRoutes => ({
+export const userRoutes = (make: (options: UserOptions) => UserCredential): ControlRoutes => ({
   "POST users": (query) => {
-    const lifetime = durationIn(query, "for");
+    const lifetime = durationParameter(query, "for");
     if (lifetime === 0) throw badRequest("a certificate must count for some time");
-    return make({ name: required(query, "name"), groups: query.getAll("group"), seconds: lifetime === undefined ? undefined : lifetime / 1000 });
+    return make({ name: requiredParameter(query, "name"), groups: query.getAll("group"), seconds: lifetime === undefined ? undefined : lifetime / 1000 });
   },
 });

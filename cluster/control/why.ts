@@ -1,6 +1,6 @@
-import { type ControlRoutes, required } from "../../server/http/control.js";
+import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { Why } from "../why.js";
 
 export const whyRoutes = (why: Why): ControlRoutes => ({
-  "GET why": (query) => why(required(query, "object"), { namespace: query.get("namespace") || undefined, language: query.get("language") || undefined }),
+  "GET why": (query) => why(requiredParameter(query, "object"), { namespace: query.get("namespace") || undefined, language: query.get("language") || undefined }),
 });

@@ -1,5 +1,5 @@
 /** Splits the text of a file into YAML or JSON documents, and parses them. Source: apimachinery pkg/util/yaml YAMLReader, YAMLOrJSONDecoder. */
-import { type ExactJson, plain } from "../../server/codec/json.js";
+import { type ExactJson, toPlainJson } from "../../server/codec/json.js";
 import { yamlToJson } from "../../server/codec/yaml.js";
 import { LinesError } from "../../kinds/text.js";
 import { readTextFile } from "../text-file.js";
@@ -58,7 +58,7 @@ function splitJsonStream(document: SourceDocument): SourceDocument[] {
 }
 
 /** The text with as many lines before it as in its file, so that a parser's errors have the file's line numbers. */
-const atItsLine = ({ text, line }: SourceDocument): string => "\n".repeat(line - 1) + text;
+const padToSourceLine = ({ text, line }: SourceDocument): string => "\n".repeat(line - 1) + text;
 
 const describeTrailingText = (source: string, line: number): string =>
   `${source}, line ${line}: unexpected text after the end of the document. Check the indentation, or separate documents with ---`;
@@ -69,13 +69,13 @@ const describeSecondDocument = (source: string, { line }: SourceDocument): strin
 export async function parseDocument(document: SourceDocument, source: string): Promise<unknown> {
   const read = await yamlToJson(document.text).catch(() => undefined);
   if (!read || read.duplicates.length > 0) {
-    const { duplicates } = await yamlToJson(atItsLine(document)).catch((error: Error) => {
+    const { duplicates } = await yamlToJson(padToSourceLine(document)).catch((error: Error) => {
       throw new Error(`${source}: ${error.message}`);
     });
     throw new LinesError(duplicates.map((duplicate) => `${source}: yaml: ${duplicate}`));
   }
   if (read.trailingLine !== undefined) throw new Error(describeTrailingText(source, document.line + read.trailingLine));
-  return plain(read.value as ExactJson);
+  return toPlainJson(read.value as ExactJson);
 }
 
 /** The value of a file with a single YAML or JSON document; null if it is empty. */
@@ -95,5 +95,5 @@ export async function readYamlText(file: string, onIgnored: (message: string) =>
   const read = await yamlToJson(document.text).catch(() => undefined);
   if (read?.trailingLine !== undefined) onIgnored(describeTrailingText(file, document.line + read.trailingLine));
   if (second) onIgnored(describeSecondDocument(file, second));
-  return atItsLine(document);
+  return padToSourceLine(document);
 }

@@ -3,11 +3,11 @@ import { chmod, mkdir, readFile, rename, rm, rmdir, writeFile } from "node:fs/pr
 import path from "node:path";
 
 /** The file that lists the exported files with their hashes. A later export removes only these. */
-export const LEDGER = ".mockube-export";
+export const EXPORT_INDEX_FILE = ".mockube-export";
 
-const HEAD = "# What mockube has written here. It removes these files when their objects are gone, and leaves all others alone.\n";
+const INDEX_HEADER = "# What mockube has written here. It removes these files when their objects are gone, and leaves all others alone.\n";
 
-export interface Written {
+export interface FolderSyncResult {
   /** The number of files after the export. */
   readonly files: number;
   readonly changed: number;
@@ -24,32 +24,32 @@ interface FolderRules {
   readonly isSecret?: (place: string) => boolean;
 }
 const none = (): boolean => false;
-const PRIVATE = 0o600;
+const PRIVATE_MODE = 0o600;
 
 /**
  * Makes a folder contain these files (by their paths, with slashes). Files of others and those that must stay are kept, and unchanged files are not written.
  * Throws before the first write if a file of others is in the way.
  */
-export async function writeFolder(folder: string, files: ReadonlyMap<string, string>, { stays = none, isSecret = none }: FolderRules = {}): Promise<Written> {
-  const ledger = await readLedger(folder);
+export async function syncExportFolder(folder: string, files: ReadonlyMap<string, string>, { stays = none, isSecret = none }: FolderRules = {}): Promise<FolderSyncResult> {
+  const ledger = await readExportIndex(folder);
   const changes: [place: string, text: string][] = [];
   const ours = new Map<string, string>();
   for (const [place, text] of files) {
-    const there = await textAt(folder, place);
+    const there = await readIfExists(folder, place);
     if (there !== undefined && !ledger.has(place)) {
       if (there !== text)
         throw new Error(`${path.join(folder, place)} is there already, and was not written by an export: move it away, or export into another folder`);
       continue;
     }
-    ours.set(place, hashOf(text));
+    ours.set(place, contentHash(text));
     if (there !== text) changes.push([place, text]);
   }
   await mkdir(folder, { recursive: true });
   // listed before they are written, so that the next export recognizes its files after an interruption
-  if (changes.length > 0) await writeLedger(folder, new Map([...ledger, ...ours]));
-  for (const [place, text] of changes) await replace(path.join(folder, place), text, isSecret(place) ? PRIVATE : undefined);
+  if (changes.length > 0) await writeExportIndex(folder, new Map([...ledger, ...ours]));
+  for (const [place, text] of changes) await replace(path.join(folder, place), text, isSecret(place) ? PRIVATE_MODE : undefined);
   // earlier versions made these files readable for all; a file of another user keeps its mode
-  for (const place of ours.keys()) if (isSecret(place)) await chmod(path.join(folder, place), PRIVATE).catch(() => {});
+  for (const place of ours.keys()) if (isSecret(place)) await chmod(path.join(folder, place), PRIVATE_MODE).catch(() => {});
   const kept: string[] = [];
   let removed = 0;
   for (const [place, hash] of ledger) {
@@ -58,38 +58,38 @@ export async function writeFolder(folder: string, files: ReadonlyMap<string, str
       ours.set(place, hash);
       continue;
     }
-    const there = await textAt(folder, place);
+    const there = await readIfExists(folder, place);
     if (there === undefined) continue;
-    if (hashOf(there) === hash) {
+    if (contentHash(there) === hash) {
       await removeFile(folder, place);
       removed++;
     } else kept.push(place);
   }
-  await writeLedger(folder, ours);
+  await writeExportIndex(folder, ours);
   return { files: files.size, changed: changes.length, removed, kept };
 }
 
 /** Ignores line endings, because Git may have changed them. */
-const hashOf = (text: string): string => createHash("sha256").update(text.replaceAll("\r\n", "\n")).digest("hex").slice(0, 16);
+const contentHash = (text: string): string => createHash("sha256").update(text.replaceAll("\r\n", "\n")).digest("hex").slice(0, 16);
 
-const isMissing = (error: NodeJS.ErrnoException): undefined => {
+const ignoreMissingFile = (error: NodeJS.ErrnoException): undefined => {
   if (error.code !== "ENOENT") throw error;
 };
-const textAt = (folder: string, place: string): Promise<string | undefined> => readFile(path.join(folder, place), "utf8").catch(isMissing);
+const readIfExists = (folder: string, place: string): Promise<string | undefined> => readFile(path.join(folder, place), "utf8").catch(ignoreMissingFile);
 
-async function readLedger(folder: string): Promise<ReadonlyMap<string, string>> {
-  const lines = ((await textAt(folder, LEDGER)) ?? "").split(/\r?\n/);
+async function readExportIndex(folder: string): Promise<ReadonlyMap<string, string>> {
+  const lines = ((await readIfExists(folder, EXPORT_INDEX_FILE)) ?? "").split(/\r?\n/);
   const entries = lines.map((line) => /^([0-9a-f]{16}) {2}(.+)$/.exec(line)).filter((match) => match !== null);
   // a path outside the folder does not come from an export
-  return new Map(entries.filter(([, , place]) => isBelow(place)).map(([, hash, place]) => [place, hash]));
+  return new Map(entries.filter(([, , place]) => isSafeRelativePath(place)).map(([, hash, place]) => [place, hash]));
 }
 
-const isBelow = (place: string): boolean => !path.isAbsolute(place) && !place.split(/[\\/]/).some((part) => part === ".." || part === "" || part === ".");
+const isSafeRelativePath = (place: string): boolean => !path.isAbsolute(place) && !place.split(/[\\/]/).some((part) => part === ".." || part === "" || part === ".");
 
-async function writeLedger(folder: string, entries: ReadonlyMap<string, string>): Promise<void> {
+async function writeExportIndex(folder: string, entries: ReadonlyMap<string, string>): Promise<void> {
   const lines = [...entries].sort(([a], [b]) => (a < b ? -1 : 1)).map(([place, hash]) => `${hash}  ${place}\n`);
-  const text = HEAD + lines.join("");
-  if ((await textAt(folder, LEDGER)) !== text) await replace(path.join(folder, LEDGER), text);
+  const text = INDEX_HEADER + lines.join("");
+  if ((await readIfExists(folder, EXPORT_INDEX_FILE)) !== text) await replace(path.join(folder, EXPORT_INDEX_FILE), text);
 }
 
 /** Replaces a file so that a reader sees either the old or the new content. */

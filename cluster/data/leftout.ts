@@ -13,7 +13,7 @@ export interface ClusterLookup {
 }
 
 /** Records of the cluster itself: events, leases, attachments and the like. */
-const NOTES: ReadonlySet<string> = new Set([
+const TRANSIENT_KINDS: ReadonlySet<string> = new Set([
   "/Event",
   "apps/ControllerRevision",
   "certificates.k8s.io/CertificateSigningRequest",
@@ -29,7 +29,7 @@ const NOTES: ReadonlySet<string> = new Set([
 ]);
 
 /** Objects that every cluster has, by kind. */
-const EVERYWHERE: Readonly<Record<string, (object: KubeObject) => boolean>> = {
+const SYSTEM_OBJECTS: Readonly<Record<string, (object: KubeObject) => boolean>> = {
   "/ConfigMap": ({ metadata: { name, namespace }, data }) =>
     name === "kube-root-ca.crt" ||
     (namespace === "kube-system" &&
@@ -38,23 +38,23 @@ const EVERYWHERE: Readonly<Record<string, (object: KubeObject) => boolean>> = {
   "/Service": ({ metadata: { name, namespace } }) => ["default/kubernetes", "kube-system/kube-dns"].includes(`${namespace}/${name}`),
   "apiregistration.k8s.io/APIService": ({ metadata, spec }) =>
     metadata.labels?.["kube-aggregator.kubernetes.io/automanaged"] !== undefined || (metadata.name === METRICS_API && !spec?.service),
-  "flowcontrol.apiserver.k8s.io/FlowSchema": isKeptByServer,
-  "flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration": isKeptByServer,
+  "flowcontrol.apiserver.k8s.io/FlowSchema": isAutoUpdated,
+  "flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration": isAutoUpdated,
   "networking.k8s.io/ServiceCIDR": ({ metadata }) => metadata.name === "kubernetes",
   "rbac.authorization.k8s.io/ClusterRole": ({ metadata }) => metadata.name === METRICS_READER,
   "scheduling.k8s.io/PriorityClass": ({ metadata }) => (metadata.name ?? "").startsWith("system-"),
 };
 
-function isKeptByServer({ metadata }: KubeObject): boolean {
+function isAutoUpdated({ metadata }: KubeObject): boolean {
   return metadata.annotations?.["apf.kubernetes.io/autoupdate-spec"] === "true";
 }
 
 /** Default roles, which the server restores at each start. A user who changes one turns that off with an annotation. */
-const isPolicy = ({ metadata: { labels, annotations } }: KubeObject): boolean =>
+const isBootstrapPolicy = ({ metadata: { labels, annotations } }: KubeObject): boolean =>
   labels?.["kubernetes.io/bootstrapping"] === "rbac-defaults" && annotations?.["rbac.authorization.kubernetes.io/autoupdate"] !== "false";
 
 /** Whether one of Kubernetes' controllers made the object from another one, and would make it again. */
-function isMade({ apiVersion, kind, metadata }: KubeObject, { isThere, selects }: ClusterLookup): boolean {
+function isControllerGenerated({ apiVersion, kind, metadata }: KubeObject, { isThere, selects }: ClusterLookup): boolean {
   const { name = "", namespace = "", labels = {}, ownerReferences = [] } = metadata;
   const group = groupOf(apiVersion);
   if (kind === "Endpoints" && group === "")
@@ -69,16 +69,16 @@ function isMade({ apiVersion, kind, metadata }: KubeObject, { isThere, selects }
 }
 
 /** Whether all objects of a kind are such records, so that it need not be read. */
-export const isNote = ({ apiVersion, kind }: Pick<KubeObject, "apiVersion" | "kind">): boolean => NOTES.has(`${groupOf(apiVersion)}/${kind}`);
+export const isTransientKind = ({ apiVersion, kind }: Pick<KubeObject, "apiVersion" | "kind">): boolean => TRANSIENT_KINDS.has(`${groupOf(apiVersion)}/${kind}`);
 
 /** Whether a new cluster would have the object anyway, or would make it from others. */
-export function isLeftOut(object: KubeObject, surroundings: ClusterLookup): boolean {
+export function isExcludedFromExport(object: KubeObject, surroundings: ClusterLookup): boolean {
   const key = `${groupOf(object.apiVersion)}/${object.kind}`;
   return (
-    isNote(object) ||
-    EVERYWHERE[key]?.(object) === true ||
-    isPolicy(object) ||
-    isMade(object, surroundings) ||
+    isTransientKind(object) ||
+    SYSTEM_OBJECTS[key]?.(object) === true ||
+    isBootstrapPolicy(object) ||
+    isControllerGenerated(object, surroundings) ||
     // pods that have finished
     (key === "/Pod" && ["Succeeded", "Failed"].includes(object.status?.phase))
   );
@@ -87,7 +87,7 @@ export function isLeftOut(object: KubeObject, surroundings: ClusterLookup): bool
 const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 
 /** Whether a portable object contains only its name: the first namespaces, and the default service account of each namespace. */
-export function isBare({ apiVersion, kind, metadata, ...content }: KubeObject): boolean {
+export function isEmptyDefaultObject({ apiVersion, kind, metadata, ...content }: KubeObject): boolean {
   const { name = "", namespace: _, ...more } = metadata;
   const isUsual = apiVersion === "v1" && ((kind === "Namespace" && SYSTEM_NAMESPACES.includes(name)) || (kind === "ServiceAccount" && name === "default"));
   return isUsual && Object.keys(more).length === 0 && Object.keys(content).length === 0;

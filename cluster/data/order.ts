@@ -46,18 +46,18 @@ const WORKLOADS = ["DaemonSet", "Pod", "ReplicationController", "ReplicaSet", "D
 const RANKS = new Map([...FIRST, ...WORKLOADS, "", ...LAST].map((kind, rank) => [kind, rank]));
 const OTHERS = RANKS.get("") as number;
 
-const rankOf = ({ apiVersion, kind = "" }: KubeObject): number => (isBuiltIn(apiVersion) ? (RANKS.get(kind) ?? OTHERS) : OTHERS);
+const installRank = ({ apiVersion, kind = "" }: KubeObject): number => (isBuiltIn(apiVersion) ? (RANKS.get(kind) ?? OTHERS) : OTHERS);
 
-export const isDefinition = ({ apiVersion, kind }: KubeObject): boolean =>
+export const isCrd = ({ apiVersion, kind }: KubeObject): boolean =>
   kind === "CustomResourceDefinition" && groupOf(apiVersion) === "apiextensions.k8s.io";
 
 /**
  * Sorts objects into an order in which they can be created: definitions, namespaces, kinds that others refer to, then the rest, and owners before their
  * dependents. Otherwise the order stays.
  */
-export function inOrder<T extends { readonly object: KubeObject }>(found: readonly T[]): T[] {
-  const sorted = found.toSorted((a, b) => rankOf(a.object) - rankOf(b.object));
-  const places = new Map(sorted.map((item) => [identityOf(item.object, item.object.metadata.namespace), item]));
+export function sortByInstallOrder<T extends { readonly object: KubeObject }>(found: readonly T[]): T[] {
+  const sorted = found.toSorted((a, b) => installRank(a.object) - installRank(b.object));
+  const places = new Map(sorted.map((item) => [objectIdentity(item.object, item.object.metadata.namespace), item]));
   const placed = new Set<T>();
   const place = (item: T): void => {
     const waiting = [item];
@@ -67,7 +67,7 @@ export function inOrder<T extends { readonly object: KubeObject }>(found: readon
       const owners: readonly OwnerReference[] = placed.has(next) || met.has(next) ? [] : (next.object.metadata.ownerReferences ?? []);
       met.add(next);
       const missing = owners
-        .map((owner) => ownerIn(places, owner, next.object))
+        .map((owner) => findOwner(places, owner, next.object))
         .filter((owner) => owner !== undefined && !placed.has(owner) && !met.has(owner));
       if (missing.length > 0) waiting.push(...(missing as T[]));
       else placed.add(waiting.pop() as T);
@@ -77,11 +77,11 @@ export function inOrder<T extends { readonly object: KubeObject }>(found: readon
   return [...placed];
 }
 
-function ownerIn<T>(places: ReadonlyMap<string, T>, owner: OwnerReference, { metadata }: KubeObject): T | undefined {
+function findOwner<T>(places: ReadonlyMap<string, T>, owner: OwnerReference, { metadata }: KubeObject): T | undefined {
   const as = { ...owner, metadata: { name: owner.name } };
-  return places.get(identityOf(as, metadata.namespace)) ?? places.get(identityOf(as, undefined));
+  return places.get(objectIdentity(as, metadata.namespace)) ?? places.get(objectIdentity(as, undefined));
 }
 
 /** Identifies an object without its uid, by group, kind, namespace and name. */
-export const identityOf = ({ apiVersion, kind, metadata }: KubeObject, namespace = ""): string =>
+export const objectIdentity = ({ apiVersion, kind, metadata }: KubeObject, namespace = ""): string =>
   `${groupOf(apiVersion)}/${kind}/${namespace}/${metadata.name}`;

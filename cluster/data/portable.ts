@@ -13,16 +13,16 @@ export function toPortable(given: KubeObject, isThere: (uid: string) => boolean)
   const key = `${groupOf(object.apiVersion)}/${object.kind}`;
   const { metadata } = object;
   const { labels = {}, annotations = {}, finalizers = [], ownerReferences = [] } = metadata;
-  object.metadata = filled({
+  object.metadata = omitEmpty({
     name: metadata.name,
     namespace: metadata.namespace,
     labels: without(labels, LABELS[key] ?? []),
     annotations: without(annotations, ANNOTATIONS),
-    finalizers: finalizers.filter((name) => !isOwnFinalizer(name)),
-    ownerReferences: ownerReferences.filter(({ kind }) => !(key === CLAIM && kind === "StatefulSet")).map(unnumbered),
+    finalizers: finalizers.filter((name) => !isSystemFinalizer(name)),
+    ownerReferences: ownerReferences.filter(({ kind }) => !(key === CLAIM && kind === "StatefulSet")).map(withoutUid),
   });
-  REST[key]?.(object, isThere);
-  object.status = keptStatus(object);
+  SANITIZERS[key]?.(object, isThere);
+  object.status = portableStatus(object);
   if (isEmpty(object.status)) delete object.status;
   return object;
 }
@@ -30,10 +30,10 @@ export function toPortable(given: KubeObject, isThere: (uid: string) => boolean)
 const CLAIM = "/PersistentVolumeClaim";
 
 /** Owners are identified by name, because they get another uid. */
-const unnumbered = ({ uid: _, ...owner }: OwnerReference): OwnerReference => owner as OwnerReference;
+const withoutUid = ({ uid: _, ...owner }: OwnerReference): OwnerReference => owner as OwnerReference;
 
 const isEmpty = (value: unknown): boolean => value === undefined || (typeof value === "object" && value !== null && Object.keys(value).length === 0);
-const filled = <T extends object>(value: T): T => Object.fromEntries(Object.entries(value).filter(([, item]) => !isEmpty(item))) as T;
+const omitEmpty = <T extends object>(value: T): T => Object.fromEntries(Object.entries(value).filter(([, item]) => !isEmpty(item))) as T;
 const without = (map: Readonly<Record<string, string>>, keys: readonly string[]): Record<string, string> =>
   Object.fromEntries(Object.entries(map).filter(([key]) => !keys.includes(key)));
 
@@ -66,7 +66,7 @@ const FINALIZERS: ReadonlySet<string> = new Set([
   "service.kubernetes.io/load-balancer-cleanup",
 ]);
 /** Whether the cluster itself adds this finalizer to objects. */
-export const isOwnFinalizer = (name: string): boolean => FINALIZERS.has(name) || name.startsWith("external-attacher/");
+export const isSystemFinalizer = (name: string): boolean => FINALIZERS.has(name) || name.startsWith("external-attacher/");
 
 const JOB_LABELS = ["batch.kubernetes.io/controller-uid", "batch.kubernetes.io/job-name", "controller-uid", "job-name"];
 const LABELS: Readonly<Record<string, readonly string[]>> = {
@@ -77,7 +77,7 @@ const LABELS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Removes the fields outside of metadata that the server and its controllers set, by kind. */
-const REST: Readonly<Record<string, (object: KubeObject, isThere: (uid: string) => boolean) => void>> = {
+const SANITIZERS: Readonly<Record<string, (object: KubeObject, isThere: (uid: string) => boolean) => void>> = {
   "/Namespace": (object) => {
     delete object.spec;
   },
@@ -96,8 +96,8 @@ const REST: Readonly<Record<string, (object: KubeObject, isThere: (uid: string) 
   "/Pod": ({ spec }) => {
     delete spec.nodeName;
     const isToken = ({ name }: { name: string }): boolean => /^kube-api-access-[a-z0-9]{5}$/.test(name);
-    keep(spec, "volumes", (volume) => !isToken(volume));
-    for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])]) keep(container, "volumeMounts", (mount) => !isToken(mount));
+    filterList(spec, "volumes", (volume) => !isToken(volume));
+    for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])]) filterList(container, "volumeMounts", (mount) => !isToken(mount));
     delete spec.ephemeralContainers;
   },
   "/Secret": (object) => {
@@ -119,11 +119,11 @@ const REST: Readonly<Record<string, (object: KubeObject, isThere: (uid: string) 
     if (spec.manualSelector) return;
     delete spec.selector;
     const { metadata } = spec.template;
-    if (metadata?.labels) spec.template.metadata = filled({ ...metadata, labels: without(metadata.labels, JOB_LABELS) });
+    if (metadata?.labels) spec.template.metadata = omitEmpty({ ...metadata, labels: without(metadata.labels, JOB_LABELS) });
   },
 };
 
-function keep(object: KubeObject["spec"], list: string, wanted: (item: { name: string }) => boolean): void {
+function filterList(object: KubeObject["spec"], list: string, wanted: (item: { name: string }) => boolean): void {
   const items = object[list]?.filter(wanted);
   if (items?.length > 0) object[list] = items;
   else delete object[list];
@@ -133,21 +133,21 @@ function keep(object: KubeObject["spec"], list: string, wanted: (item: { name: s
  * The status that must be exported. The status of a custom object belongs to its operator, which may not run in the other cluster. For other kinds, it is the
  * status that no controller of mockube's would write again.
  */
-export function keptStatus({ apiVersion, kind, status }: KubeObject): KubeObject["status"] | undefined {
+export function portableStatus({ apiVersion, kind, status }: KubeObject): KubeObject["status"] | undefined {
   if (!status || !isBuiltIn(apiVersion)) return status;
   switch (`${groupOf(apiVersion)}/${kind}`) {
     case "/Node":
-      return filled({ capacity: status.capacity, allocatable: status.allocatable });
+      return omitEmpty({ capacity: status.capacity, allocatable: status.allocatable });
     case "/Service":
     case "networking.k8s.io/Ingress":
-      return filled({ loadBalancer: filled(status.loadBalancer ?? {}) });
+      return omitEmpty({ loadBalancer: omitEmpty(status.loadBalancer ?? {}) });
     case "batch/Job":
-      return isFinished(status) ? filled({ ...status, uncountedTerminatedPods: undefined }) : undefined;
+      return isJobFinished(status) ? omitEmpty({ ...status, uncountedTerminatedPods: undefined }) : undefined;
     default:
       return undefined;
   }
 }
 
 /** Whether a Job has finished, so that it must not run again. */
-export const isFinished = (status: KubeObject["status"]): boolean =>
+export const isJobFinished = (status: KubeObject["status"]): boolean =>
   (status?.conditions ?? []).some((c: { type: string; status: string }) => ["Complete", "Failed"].includes(c.type) && c.status === "True");

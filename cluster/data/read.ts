@@ -14,25 +14,25 @@ export interface ManifestObject {
 
 /** The objects of a file, or of all `.yaml`, `.yml` and `.json` files in a folder and below it. Names that begin with a dot are ignored. */
 export async function readPath(place: string): Promise<ManifestObject[]> {
-  const files = await filesIn(place, new Set());
+  const files = await listManifestFiles(place, new Set());
   const found: ManifestObject[][] = [];
   for (const file of files) found.push(await readObjects(await readTextFile(file), file));
   return found.flat();
 }
 
-async function filesIn(place: string, above: ReadonlySet<string>): Promise<string[]> {
+async function listManifestFiles(place: string, above: ReadonlySet<string>): Promise<string[]> {
   if (!(await stat(place)).isDirectory()) return [place];
   // links can form a loop
   const real = await realpath(place);
   if (above.has(real)) return [];
   const entries = (await readdir(place)).filter((name) => !name.startsWith(".")).sort();
-  for (const [name, advice] of Object.entries(SOURCES)) {
+  for (const [name, advice] of Object.entries(GENERATOR_FILES)) {
     if (entries.includes(name)) throw new Error(`${path.join(place, name)}: this folder is ${advice(place)}`);
   }
   const found: string[] = [];
   for (const name of entries) {
     const entry = path.join(place, name);
-    if ((await stat(entry)).isDirectory()) found.push(...(await filesIn(entry, new Set([...above, real]))));
+    if ((await stat(entry)).isDirectory()) found.push(...(await listManifestFiles(entry, new Set([...above, real]))));
     else if (/\.(ya?ml|json)$/i.test(name)) found.push(entry);
   }
   return found;
@@ -42,7 +42,7 @@ const kustomization = (place: string): string =>
   `what kustomize makes objects of, not the objects; write them to a file: kubectl kustomize ${place} > all.yaml`;
 
 /** Files from which other programs generate manifests, and the advice for each. */
-const SOURCES: Readonly<Record<string, (place: string) => string>> = {
+const GENERATOR_FILES: Readonly<Record<string, (place: string) => string>> = {
   "Chart.yaml": (place) => `a Helm chart, not the objects that Helm makes of it; write them to a file: helm template ${place} > all.yaml`,
   "kustomization.yaml": kustomization,
   "kustomization.yml": kustomization,
@@ -60,7 +60,7 @@ export async function readObjects(content: string | Uint8Array, source: string):
   for (const document of documents) {
     const at = documents.length > 1 ? `${source}, line ${document.line}` : source;
     const value = await parseManifest(document, source);
-    if (value !== null) for (const object of objectsIn(value, at)) found.push({ object, source: at });
+    if (value !== null) for (const object of extractObjects(value, at)) found.push({ object, source: at });
   }
   if (found.some(({ object }) => isTemplate(object))) throw new Error(`${source}, line ${templateLine(text)}: ${TEMPLATE}`);
   return found;
@@ -78,8 +78,8 @@ const parseManifest = (document: SourceDocument, source: string): Promise<unknow
 type ManifestFields = Readonly<Record<string, unknown>>;
 const isFields = (value: unknown): value is ManifestFields => typeof value === "object" && value !== null && !Array.isArray(value);
 
-function objectsIn(value: unknown, source: string): KubeObject[] {
-  if (Array.isArray(value)) return value.flatMap((item) => objectsIn(item, source));
+function extractObjects(value: unknown, source: string): KubeObject[] {
+  if (Array.isArray(value)) return value.flatMap((item) => extractObjects(item, source));
   if (!isFields(value)) throw new Error(`${source}: this is no object of Kubernetes`);
   const { apiVersion, kind, items, metadata } = value;
   const missing = [typeof apiVersion === "string" && apiVersion ? "" : "apiVersion", typeof kind === "string" && kind ? "" : "kind"].filter(Boolean);
@@ -87,7 +87,7 @@ function objectsIn(value: unknown, source: string): KubeObject[] {
   if (Array.isArray(items) && String(kind).endsWith("List")) {
     // the items of a list such as ConfigMapList may lack apiVersion and kind
     const of = kind === "List" ? {} : { apiVersion, kind: String(kind).slice(0, -"List".length) };
-    return items.flatMap((item) => objectsIn(isFields(item) ? { ...of, ...item } : item, source));
+    return items.flatMap((item) => extractObjects(isFields(item) ? { ...of, ...item } : item, source));
   }
   if (!isFields(metadata)) throw new Error(`${source}: ${String(kind)} has no metadata`);
   return [value as KubeObject];

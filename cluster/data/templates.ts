@@ -18,12 +18,12 @@ export function templateLine(text: string): number | undefined {
  */
 export function isTemplate({ apiVersion, kind, metadata, data, stringData, ...content }: KubeObject): boolean {
   const { annotations, ...names } = metadata ?? {};
-  if (holds([apiVersion, kind, names], /\{\{/)) return true;
+  if (containsMatch([apiVersion, kind, names], /\{\{/)) return true;
   // the descriptions in a definition may mention templates
-  return isBuiltIn(apiVersion) && kind !== "CustomResourceDefinition" && holds(content, HELM);
+  return isBuiltIn(apiVersion) && kind !== "CustomResourceDefinition" && containsMatch(content, HELM);
 }
 
-function holds(value: unknown, pattern: RegExp): boolean {
+function containsMatch(value: unknown, pattern: RegExp): boolean {
   if (typeof value === "string") return pattern.test(value);
-  return typeof value === "object" && value !== null && Object.entries(value).some(([key, item]) => pattern.test(key) || holds(item, pattern));
+  return typeof value === "object" && value !== null && Object.entries(value).some(([key, item]) => pattern.test(key) || containsMatch(item, pattern));
 }

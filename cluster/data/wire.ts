@@ -1,23 +1,23 @@
 import { jsonText } from "../../apimachinery/exact.js";
 import { parseJson } from "../../server/codec/json.js";
 import type { ServerAccess } from "../access.js";
-import { remoteServer } from "../remote.js";
-import { createTurns } from "../../client/turns.js";
+import { createTransport } from "../remote.js";
+import { createLimiter } from "../../client/turns.js";
 
 /** An API server from which objects are exported or to which they are imported: mockube's or any other. */
-export interface Wire {
+export interface JsonApiClient {
   readonly url: string;
   /** The answer to a GET. Throws `Refused`, or the system's error if no server answers. */
-  get(path: string): Promise<WireDocument>;
-  send(method: "POST" | "PATCH" | "PUT", path: string, body: object, type?: string): Promise<WireDocument>;
+  get(path: string): Promise<ApiDocument>;
+  send(method: "POST" | "PATCH" | "PUT", path: string, body: object, type?: string): Promise<ApiDocument>;
   close(): void;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: documents of the wire are looked into, not typed
-export type WireDocument = any;
+export type ApiDocument = any;
 
 /** The server refused the request, with this message. */
-export class ServerRefusal extends Error {
+export class ApiResponseError extends Error {
   constructor(
     readonly code: number,
     message: string,
@@ -28,27 +28,27 @@ export class ServerRefusal extends Error {
 }
 
 /** The number of parallel requests. More could disturb other users of the server. */
-const AT_ONCE = 6;
+const CONCURRENCY = 6;
 /** Slightly longer than kube-apiserver's own limit of a minute. */
-const PATIENCE_MS = 70_000;
+const TIMEOUT_MS = 70_000;
 
-export function wireTo(access: ServerAccess): Wire {
-  const server = remoteServer(access);
-  const inTurn = createTurns(AT_ONCE);
-  const ask = async (method: string, path: string, body?: string, type?: string): Promise<WireDocument> => {
+export function createJsonApiClient(access: ServerAccess): JsonApiClient {
+  const server = createTransport(access);
+  const inTurn = createLimiter(CONCURRENCY);
+  const ask = async (method: string, path: string, body?: string, type?: string): Promise<ApiDocument> => {
     const headers = { accept: "application/json", ...(type && { "content-type": type }) };
-    const response = await server.ask(method, path, { headers, body, patience: PATIENCE_MS });
+    const response = await server.request(method, path, { headers, body, timeoutMs: TIMEOUT_MS });
     const chunks: Buffer[] = [];
     for await (const chunk of response) chunks.push(chunk);
     const text = Buffer.concat(chunks).toString();
     const { statusCode: code = 0 } = response;
-    let answer: WireDocument;
+    let answer: ApiDocument;
     try {
       answer = parseJson(text);
     } catch {
-      throw new ServerRefusal(code, text.trim().slice(0, 200) || `the server answers ${code}`);
+      throw new ApiResponseError(code, text.trim().slice(0, 200) || `the server answers ${code}`);
     }
-    if (code >= 300) throw new ServerRefusal(code, answer?.message ?? text, answer?.reason);
+    if (code >= 300) throw new ApiResponseError(code, answer?.message ?? text, answer?.reason);
     return answer;
   };
   return {

@@ -1,18 +1,18 @@
 /** The store as etcd's clients see it: objects in JSON, as kube-apiserver stores them with --storage-media-type=application/json. */
-import { type Contents, notAnObject } from "../../etcd/index.js";
+import { type ValueCodec, invalidValue } from "../../etcd/index.js";
 import { expectKind, decodeBody } from "../../server/codec/body.js";
-import { inMapOrder } from "../../server/codec/custom.js";
+import { withSortedKeys } from "../../server/codec/custom.js";
 import { stringify } from "../../server/codec/encode.js";
 import { DecodeError } from "../../server/codec/errors.js";
-import { readWrittenObject, canonicalOf, encodeAt } from "../../server/pipeline/objects.js";
+import { readWrittenObject, canonicalize, encodeAt } from "../../server/pipeline/objects.js";
 import { type Kind, storageKey, storagePrefix, storedKind } from "../../kinds/kind.js";
-import type { Encoded } from "../../storage/store.js";
+import type { EncodedValue } from "../../storage/store.js";
 
 /** The first bytes of values in protobuf. Source: apimachinery serializer/protobuf. */
 const PROTOBUF = Buffer.from("k8s\0");
 
 /** `stored`: returns the current kinds, as a new list after each change. */
-export function contentsOf(stored: () => readonly Kind[]): Contents {
+export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
   let known: { readonly list: readonly Kind[]; readonly byPrefix: ReadonlyMap<string, Kind> } | undefined;
   /** Undefined if the key does not belong to an object. */
   const kindAt = (key: string): Kind | undefined => {
@@ -25,36 +25,36 @@ export function contentsOf(stored: () => readonly Kind[]): Contents {
     }
     return undefined;
   };
-  const encoded = (kind: Kind, object: Parameters<typeof encodeAt>[0], revision: number): Encoded => ({
+  const encoded = (kind: Kind, object: Parameters<typeof encodeAt>[0], revision: number): EncodedValue => ({
     ...encodeAt(object, revision, kind.schema),
     ...(kind.uncached ? { seldomRead: true } : {}),
   });
   return {
-    shown(entry) {
+    toEtcdValue(entry) {
       const kind = kindAt(entry.key);
       if (!kind) return entry.bytes;
       const { metadata, ...rest } = readWrittenObject(entry, kind);
       const { resourceVersion: _, ...own } = metadata;
       const { kind: word, apiVersion, ...content } = rest;
       const object = { kind: word, apiVersion, metadata: own, ...content };
-      return Buffer.from(`${stringify(kind.schema.builtIn ? object : inMapOrder(object))}\n`);
+      return Buffer.from(`${stringify(kind.schema.builtIn ? object : withSortedKeys(object))}\n`);
     },
-    async taken(key, value) {
+    async fromEtcdValue(key, value) {
       const kind = kindAt(key);
       if (!kind) return () => ({ bytes: value });
       const { object } = await decodeBody(value, expectKind(kind), { protobuf: value.subarray(0, PROTOBUF.length).equals(PROTOBUF) }).catch(
         (error: unknown) => {
-          throw error instanceof DecodeError ? notAnObject(key, error.message) : error;
+          throw error instanceof DecodeError ? invalidValue(key, error.message) : error;
         },
       );
       const { namespace = "", name = "" } = object.metadata ?? {};
-      if (!name) throw notAnObject(key, "it has no metadata.name");
+      if (!name) throw invalidValue(key, "it has no metadata.name");
       const place = storageKey(kind, namespace, name);
-      if (place !== key) throw notAnObject(key, `this object belongs to ${place}`);
-      const stored = kind.schema.builtIn ? canonicalOf(kind, object) : object;
+      if (place !== key) throw invalidValue(key, `this object belongs to ${place}`);
+      const stored = kind.schema.builtIn ? canonicalize(kind, object) : object;
       return (revision) => encoded(kind, stored, revision);
     },
-    gone(entry, revision) {
+    tombstone(entry, revision) {
       const kind = kindAt(entry.key);
       return kind ? encoded(kind, readWrittenObject(entry, kind), revision) : { bytes: entry.bytes };
     },

@@ -2,14 +2,14 @@ import { statSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import path from "node:path";
 import { createEtcd } from "../../etcd/index.js";
-import { makeCertificates } from "../../server/auth/ca.js";
+import { generateCertificates } from "../../server/auth/ca.js";
 import type { ControlPlane } from "../controlplane.js";
-import { writeWhole } from "../files.js";
+import { writeFileAtomic } from "../files.js";
 import { serverNames, urlHost } from "../names.js";
-import { listenAt } from "../sockets.js";
+import { listenTcp } from "../sockets.js";
 import type { ShutdownStack } from "../undo.js";
-import { createCredential } from "../users.js";
-import { contentsOf } from "./contents.js";
+import { issueClientCertificate } from "../users.js";
+import { createValueCodec } from "./contents.js";
 
 /** The port of etcd's API, and the files that etcdctl needs. */
 export interface EtcdPort {
@@ -19,7 +19,7 @@ export interface EtcdPort {
 }
 
 /** The content of `env`, which a shell reads. The folder's name is quoted, because it may contain any character. */
-function envOf(url: string, folder: string): string {
+function etcdctlEnvFile(url: string, folder: string): string {
   const values = { ENDPOINTS: url, CACERT: path.join(folder, "ca.crt"), CERT: path.join(folder, "client.crt"), KEY: path.join(folder, "client.key") };
   return Object.entries(values)
     .map(([name, value]) => `export ETCDCTL_${name}='${value.replaceAll("'", "'\\''")}'\n`)
@@ -30,28 +30,28 @@ function envOf(url: string, folder: string): string {
  * Opens etcd's API. etcd has no RBAC, so every client that is let in may do everything. Therefore it has its own certificate authority, as in kubeadm, which is
  * made again at each start, and accepts only clients with a certificate from it.
  */
-export async function openEtcd(plane: ControlPlane, port: number, undo: ShutdownStack): Promise<EtcdPort> {
+export async function openEtcd(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<EtcdPort> {
   const { common, store } = plane;
   const { names, addresses } = serverNames(common.host, common.options.san);
-  const { ca, server } = makeCertificates(names, addresses, Date.now());
-  const client = createCredential(ca, { name: "etcd-client" }, Date.now());
+  const { ca, server } = generateCertificates(names, addresses, Date.now());
+  const client = issueClientCertificate(ca, { name: "etcd-client" }, Date.now());
   const folder = path.join(plane.folder, "etcd");
   await mkdir(folder, { recursive: true });
-  undo.add(() => rm(folder, { recursive: true, force: true }));
+  shutdown.add(() => rm(folder, { recursive: true, force: true }));
   let url = "";
   const etcd = createEtcd({
     store,
-    contents: contentsOf(() => plane.server.services.kinds.stored),
+    contents: createValueCodec(() => plane.server.services.kinds.stored),
     url: () => url,
     // a store in memory has no file
     size: () => statSync(path.join(plane.folder, "store.db"), { throwIfNoEntry: false })?.size ?? 0,
     tls: { ...server, callers: ca.cert },
   });
-  undo.add(() => etcd.stop());
-  const door = await listenAt(common.host, port, (socket) => etcd.enter(socket));
-  undo.add(() => door.close());
-  url = `https://${urlHost(common.host)}:${door.port}`;
-  const files = { "ca.crt": ca.cert, "client.crt": client.cert, "client.key": client.key, env: envOf(url, folder) };
-  for (const [name, text] of Object.entries(files)) await writeWhole(path.join(folder, name), text);
-  return { port: door.port, folder };
+  shutdown.add(() => etcd.stop());
+  const listener = await listenTcp(common.host, port, (socket) => etcd.enter(socket));
+  shutdown.add(() => listener.close());
+  url = `https://${urlHost(common.host)}:${listener.port}`;
+  const files = { "ca.crt": ca.cert, "client.crt": client.cert, "client.key": client.key, env: etcdctlEnvFile(url, folder) };
+  for (const [name, text] of Object.entries(files)) await writeFileAtomic(path.join(folder, name), text);
+  return { port: listener.port, folder };
 }

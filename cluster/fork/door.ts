@@ -1,10 +1,10 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
-import { leadToForks } from "../control/forkpaths.js";
+import { routeForkRequests } from "../control/forkpaths.js";
 import type { ControlPlane } from "../controlplane.js";
-import { frontOf } from "../front.js";
+import { httpServerOptions } from "../front.js";
 import { isSkipping } from "../skipping/clock.js";
-import { listenAt } from "../sockets.js";
+import { listenTcp } from "../sockets.js";
 import type { ShutdownStack } from "../undo.js";
 
 interface ForkPort {
@@ -17,15 +17,15 @@ interface ForkPort {
  * Opens a port for a fork. The server behind it is made with the first connection, because most forks are used only from within the process. Error: the
  * operating system's.
  */
-export async function openDoor(plane: ControlPlane, undo: ShutdownStack): Promise<ForkPort> {
-  const { common, clock, server, tenancy } = plane;
+export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack): Promise<ForkPort> {
+  const { common, clock, server, forkLease: tenancy } = plane;
   let port = 0;
   let guest: ReturnType<typeof server.guest> | undefined;
   const open = async (): ReturnType<typeof server.guest> => {
     const ready = (): boolean => true;
-    const made = await server.guest(frontOf(plane, () => port, ready));
-    if (isSkipping(clock)) clock.guests.at(made.server, ready);
-    leadToForks(made.server, plane);
+    const made = await server.guest(httpServerOptions(plane, () => port, ready));
+    if (isSkipping(clock)) clock.guests.observe(made.server, ready);
+    routeForkRequests(made.server, plane);
     // an open connection keeps the fork alive, even if the client is silent for long
     if (tenancy) made.server.keepAliveTimeout = 0;
     return made;
@@ -36,18 +36,18 @@ export async function openDoor(plane: ControlPlane, undo: ShutdownStack): Promis
   };
   const enter = async (socket: Socket): Promise<void> => {
     if (tenancy) socket.once("close", tenancy.hold());
-    common.entrance().enter(socket, await guestServer());
+    common.entrance().accept(socket, await guestServer());
   };
-  const door = await common.ports.take(() => listenAt(common.host, 0, enter));
-  port = door.port;
-  plane.door = { port, enter: async (connection) => common.entrance().enterInside(connection, await guestServer()) };
-  undo.add(() => door.close());
-  undo.add(async () => (await guest)?.closeStreams());
+  const listener = await common.ports.take(() => listenTcp(common.host, 0, enter));
+  port = listener.port;
+  plane.apiListener = { port, enter: async (connection) => common.entrance().acceptInProcess(connection, await guestServer()) };
+  shutdown.add(() => listener.close());
+  shutdown.add(async () => (await guest)?.closeStreams());
   return { port, server: guestServer };
 }
 
 /** Opens a DNS port for a fork whose DNS has not started: the first query starts it. Undefined if DNS is off. */
-export async function openDnsPort(plane: ControlPlane, undo: ShutdownStack): Promise<number | undefined> {
+export async function openDnsPort(plane: ControlPlane, shutdown: ShutdownStack): Promise<number | undefined> {
   const { host, options } = plane.common;
   if (options.dnsPort === false) return undefined;
   const { listen } = await import("../../dns/responder.js");
@@ -55,6 +55,6 @@ export async function openDnsPort(plane: ControlPlane, undo: ShutdownStack): Pro
     await plane.wake?.();
     return plane.dns?.exchange(...query);
   });
-  undo.add(() => sockets.stop());
+  shutdown.add(() => sockets.stop());
   return sockets.port;
 }

@@ -7,30 +7,30 @@ import type { Server } from "node:http";
 import { type ManualClock, manualClock, systemClock } from "../../controllers/runtime/clock.js";
 import type { Clock } from "../../controllers/runtime/types.js";
 import { startCompaction } from "../../storage/index.js";
-import { auditOfFork } from "../audit.js";
-import { begin } from "../begin.js";
-import { apiEndpoints } from "../bootstrap.js";
-import { type Cluster, clusterOf, connectionOf } from "../cluster.js";
-import { openControl } from "../control/port.js";
-import type { Tenancy } from "../control/forks.js";
+import { createForkAuditLog } from "../audit.js";
+import { startComponentsAndDns } from "../begin.js";
+import { reconcileApiEndpoints } from "../bootstrap.js";
+import { type Cluster, createClusterHandle, adminConnection } from "../cluster.js";
+import { listenControlGrpc } from "../control/port.js";
+import type { ForkLease } from "../control/forks.js";
 import { type ControlPlane, createControlPlane, isManual } from "../controlplane.js";
 import { isSkipping, skippingClock } from "../skipping/clock.js";
 import { removeFolder } from "../temporary/index.js";
-import { createUndo } from "../undo.js";
-import { openDnsPort, openDoor } from "./door.js";
-import { copyFolder } from "./folder.js";
-import { hasStopped } from "./offspring.js";
+import { createShutdownStack } from "../undo.js";
+import { openDnsPort, listenForFork } from "./door.js";
+import { copyPodDataToTemp } from "./folder.js";
+import { clusterStoppedError } from "./offspring.js";
 
 /** Each copy of a cluster has its own manual clock. Other clocks follow the machine's. */
-const stands = (clock: Clock): clock is ManualClock => isManual(clock) && !isSkipping(clock);
-function clockLike(clock: Clock): Clock {
-  if (stands(clock)) return manualClock(clock.now());
+const isStoppedClock = (clock: Clock): clock is ManualClock => isManual(clock) && !isSkipping(clock);
+function forkClock(clock: Clock): Clock {
+  if (isStoppedClock(clock)) return manualClock(clock.now());
   return isSkipping(clock) ? skippingClock(clock.now()) : clock;
 }
 /** When a fork starts without a change: its time passes, so pods end and schedules are due. Most forks in tests have ended before. */
-const ASLEEP_MS = 1000;
+const AUTO_START_MS = 1000;
 
-export const forkOf = async (origin: ControlPlane): Promise<Cluster> => (await makeFork(origin)).cluster;
+export const forkCluster = async (origin: ControlPlane): Promise<Cluster> => (await createFork(origin)).cluster;
 
 export interface Fork {
   readonly cluster: Cluster;
@@ -39,43 +39,43 @@ export interface Fork {
 }
 
 /** `tenancy`: for a fork that a client makes over HTTP or gRPC. Error: the origin has stopped, or stops meanwhile. */
-export async function makeFork(origin: ControlPlane, tenancy?: Tenancy): Promise<Fork> {
-  const { common, offspring } = origin;
-  while (origin.swapping) await origin.swapping;
-  if (offspring.isOver) throw hasStopped();
-  const undo = createUndo();
+export async function createFork(origin: ControlPlane, tenancy?: ForkLease): Promise<Fork> {
+  const { common, childForks: offspring } = origin;
+  while (origin.pendingRestore) await origin.pendingRestore;
+  if (offspring.isClosed) throw clusterStoppedError();
+  const shutdown = createShutdownStack();
   let waking: Promise<void> | undefined;
   let stopping: Promise<void> | undefined;
   const stop = (): Promise<void> => (stopping ??= end());
   // a fork that stops does not start its components any more
-  const wake = (): Promise<void> => (waking ??= stopping ? Promise.resolve() : rouse());
+  const wake = (): Promise<void> => (waking ??= stopping ? Promise.resolve() : startForkComponents());
   // everything is copied in this turn of the event loop, in which nothing can change
   const store = origin.store.fork();
-  undo.add(() => store.close());
+  shutdown.add(() => store.close());
   origin.pods?.flushLogs();
-  const folder = copyFolder(origin.folder);
-  undo.add(() => removeFolder(folder));
-  const clock = clockLike(origin.clock);
+  const folder = copyPodDataToTemp(origin.folder);
+  shutdown.add(() => removeFolder(folder));
+  const clock = forkClock(origin.clock);
   let url = "";
   const audit =
     origin.audit &&
-    auditOfFork(
+    createForkAuditLog(
       origin.audit,
       () => clock.now(),
       () => url,
     );
-  const plane = createControlPlane(common, { store, clock, folder, seed: origin.random.next(), wake, audit, tenancy }, undo);
+  const plane = createControlPlane(common, { store, clock, folder, seed: origin.random.next(), wake, audit, forkLease: tenancy }, shutdown);
   offspring.add(stop);
-  undo.add(() => offspring.delete(stop));
+  shutdown.add(() => offspring.delete(stop));
   const changes = store.watch({ prefix: "", after: store.revision, onEvents: () => void wake() });
-  const open = openDoor(plane, undo).then(async (door) => {
-    url = connectionOf(common, door.port).server;
-    if (common.options.control) await openControl(plane, 0, () => true, undo);
-    return { ...door, dnsPort: await openDnsPort(plane, undo) };
+  const open = listenForFork(plane, shutdown).then(async (listener) => {
+    url = adminConnection(common, listener.port).server;
+    if (common.options.control) await listenControlGrpc(plane, 0, () => true, shutdown);
+    return { ...listener, dnsPort: await openDnsPort(plane, shutdown) };
   });
-  const alarm = stands(plane.clock) ? undefined : systemClock.setTimeout(wake, ASLEEP_MS);
+  const alarm = isStoppedClock(plane.clock) ? undefined : systemClock.setTimeout(wake, AUTO_START_MS);
 
-  async function rouse(): Promise<void> {
+  async function startForkComponents(): Promise<void> {
     const { clock, context } = plane;
     const { log, options } = common;
     changes.stop();
@@ -85,10 +85,10 @@ export async function makeFork(origin: ControlPlane, tenancy?: Tenancy): Promise
     try {
       const { port } = await open;
       const compaction = startCompaction(store, { clock, onError: (error) => log.error({ error: String(error) }, "compaction failed") });
-      undo.add(() => compaction.stop());
+      shutdown.add(() => compaction.stop());
       const { server, client } = plane;
-      await Promise.all([server.start("made"), apiEndpoints(client, { apiPort: port })]);
-      await begin(plane, options.dnsPort === false ? false : 0, undo);
+      await Promise.all([server.start("made"), reconcileApiEndpoints(client, { apiPort: port })]);
+      await startComponentsAndDns(plane, options.dnsPort === false ? false : 0, shutdown);
     } catch (error) {
       plane.halted = error as Error;
       log.error({ error: String(error) }, "not all of a fork has begun");
@@ -100,18 +100,18 @@ export async function makeFork(origin: ControlPlane, tenancy?: Tenancy): Promise
   async function end(): Promise<void> {
     changes.stop();
     systemClock.clearTimeout(alarm);
-    await plane.offspring.end();
+    await plane.childForks.end();
     await open.catch(() => {});
     await waking;
-    await undo.unwind();
+    await shutdown.unwind();
   }
 
   try {
     const { port, dnsPort, server } = await open;
-    if (stopping) throw hasStopped();
+    if (stopping) throw clusterStoppedError();
     // if the origin has unfinished work, the fork has the same
     if (origin.context.activity.busy) void wake();
-    return { server, cluster: clusterOf(plane, { port, dnsPort, made: false, context: undefined, stop }) };
+    return { server, cluster: createClusterHandle(plane, { port, dnsPort, made: false, context: undefined, stop }) };
   } catch (error) {
     await stop();
     throw error;

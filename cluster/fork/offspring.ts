@@ -1,9 +1,9 @@
 import { badRequest } from "../../server/errors.js";
 
 /** The forks of a cluster, which stop with it. Otherwise a failed test that does not stop its fork would keep the process alive. */
-export interface Offspring {
+export interface ChildForks {
   /** Whether the cluster has stopped or is stopping, and accepts no more forks. */
-  readonly isOver: boolean;
+  readonly isClosed: boolean;
   /** `stop` ends a fork. */
   add(stop: () => Promise<void>): void;
   /** The fork has stopped by itself. */
@@ -12,19 +12,19 @@ export interface Offspring {
   end(): Promise<void>;
 }
 
-export const hasStopped = () => badRequest("this cluster has stopped");
+export const clusterStoppedError = () => badRequest("this cluster has stopped");
 
-export function createOffspring(): Offspring {
+export function createChildForks(): ChildForks {
   const forks = new Set<() => Promise<void>>();
-  let isOver = false;
+  let isClosed = false;
   return {
-    get isOver() {
-      return isOver;
+    get isClosed() {
+      return isClosed;
     },
     add: (stop) => void forks.add(stop),
     delete: (stop) => void forks.delete(stop),
     async end() {
-      isOver = true;
+      isClosed = true;
       await Promise.all([...forks].map((stop) => stop()));
     },
   };

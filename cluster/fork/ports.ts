@@ -1,7 +1,7 @@
 import type { ListeningPort } from "../sockets.js";
 
 /** The most ports that are remembered. The system chooses from about 14,000. */
-const MOST = 4000;
+const MAX_REMEMBERED_PORTS = 4000;
 
 /**
  * The ports that a cluster and its forks have had. No port is used twice: forks share certificate and token, so a client that a test has left running could
@@ -15,23 +15,23 @@ export class PortHistory {
     const again: ListeningPort[] = [];
     try {
       for (;;) {
-        const door = await listen();
-        if (!this.#had.has(door.port)) {
-          this.#add(door.port);
-          return door;
+        const listener = await listen();
+        if (!this.#had.has(listener.port)) {
+          this.#add(listener.port);
+          return listener;
         }
         // kept open until another port is found, so that the system does not offer it again
-        again.push(door);
+        again.push(listener);
       }
     } finally {
-      for (const door of again) door.close();
+      for (const listener of again) listener.close();
     }
   }
 
   #add(port: number): void {
     this.#had.add(port);
     for (const oldest of this.#had) {
-      if (this.#had.size <= MOST) break;
+      if (this.#had.size <= MAX_REMEMBERED_PORTS) break;
       this.#had.delete(oldest);
     }
   }

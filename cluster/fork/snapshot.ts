@@ -3,7 +3,7 @@ import type { Kind } from "../../kinds/kind.js";
 import type { Store } from "../../storage/index.js";
 import type { ControlPlane } from "../controlplane.js";
 import { removeFolder } from "../temporary/index.js";
-import { copyFolder } from "./folder.js";
+import { copyPodDataToTemp } from "./folder.js";
 
 /** The state of a cluster at one moment. It lives as long as the cluster, and needs almost no memory. */
 export interface Snapshot {
@@ -20,7 +20,7 @@ export interface SnapshotContent extends Snapshot {
 /** Takes a snapshot in this turn of the event loop. It stays until `end` is called. */
 export function takeSnapshot({ store: origin, folder: from, server, pods }: ControlPlane): SnapshotContent {
   pods?.flushLogs();
-  const [store, folder] = [origin.fork(), copyFolder(from)];
+  const [store, folder] = [origin.fork(), copyPodDataToTemp(from)];
   const end = async (): Promise<void> => {
     await store.close();
     await removeFolder(folder);
@@ -28,9 +28,9 @@ export function takeSnapshot({ store: origin, folder: from, server, pods }: Cont
   return { revision: store.revision, store, folder, kinds: server.services.kinds.stored, end };
 }
 
-export async function snapshotOf(plane: ControlPlane): Promise<Snapshot> {
-  while (plane.swapping) await plane.swapping;
+export async function snapshotCluster(plane: ControlPlane): Promise<Snapshot> {
+  while (plane.pendingRestore) await plane.pendingRestore;
   const kept = takeSnapshot(plane);
-  plane.undo.add(kept.end);
+  plane.shutdown.add(kept.end);
   return kept;
 }

@@ -14,7 +14,7 @@ export interface BackendAddress {
   readonly port: number;
 }
 
-export function endpointsIn(informers: Informers): (backend: ServiceBackend) => readonly BackendAddress[] {
+export function createEndpointResolver(informers: Informers): (backend: ServiceBackend) => readonly BackendAddress[] {
   const services = informers.informer(SERVICES);
   const slices = informers.informer<EndpointSlice & KubeObject>(ENDPOINT_SLICES);
   slices.addIndex(BY_SERVICE, ({ metadata }) => [`${metadata.namespace}/${metadata.labels?.[SERVICE_NAME]}`]);

@@ -5,13 +5,13 @@ import type { Duplex } from "node:stream";
 import path from "node:path";
 import { escapePath } from "../../apimachinery/url.js";
 import { pageOf } from "../../programs/images/nginx/texts.js";
-import { ask } from "../../server/proxy/exchange.js";
-import { type ProxyHeaders, headersOf, removeHopByHop } from "../../server/proxy/headers.js";
-import { type UpgradeConnection, connectionOf } from "../../server/http/upgrade.js";
-import { join } from "../../server/proxy/upgrade.js";
+import { sendProxyRequest } from "../../server/proxy/exchange.js";
+import { type ProxyHeaders, parseRawHeaders, removeHopByHop } from "../../server/proxy/headers.js";
+import { type UpgradeConnection, getUpgradeConnection } from "../../server/http/upgrade.js";
+import { pipeConnections } from "../../server/proxy/upgrade.js";
 import type { BackendAddress } from "./endpoints.js";
-import { siteFor, type IngressRoute, wayFor } from "./match.js";
-import { LARGEST_BODY, type ServiceBackend, type IngressHost } from "./table.js";
+import { matchHost, type IngressRoute, matchRoute } from "./match.js";
+import { DEFAULT_MAX_BODY_BYTES, type ServiceBackend, type IngressHost } from "./table.js";
 
 interface GatewayOptions {
   sites(): ReadonlyMap<string, IngressHost>;
@@ -28,7 +28,7 @@ interface IngressRequest {
 }
 
 /** The path as nginx compares it: unescaped, without `..` and double slashes. */
-function read({ headers, url = "/" }: IncomingMessage): IngressRequest | undefined {
+function parseRequestTarget({ headers, url = "/" }: IncomingMessage): IngressRequest | undefined {
   const at = url.indexOf("?");
   const [given, query] = at < 0 ? [url, ""] : [url.slice(0, at), url.slice(at)];
   try {
@@ -39,7 +39,7 @@ function read({ headers, url = "/" }: IncomingMessage): IngressRequest | undefin
   }
 }
 
-function refuse(response: ServerResponse, status: number, headers: Readonly<Record<string, string>> = {}): void {
+function sendErrorPage(response: ServerResponse, status: number, headers: Readonly<Record<string, string>> = {}): void {
   const page = pageOf(status, "nginx");
   response.writeHead(status, { "Content-Type": "text/html", "Content-Length": Buffer.byteLength(page), ...headers });
   response.end(page);
@@ -49,7 +49,7 @@ function refuse(response: ServerResponse, status: number, headers: Readonly<Reco
 const LINGERING_MS = 30_000;
 
 /** Answers at once, and closes the connection when the client has stopped to send: else the client might not see the answer. */
-function refuseBody(request: IncomingMessage, response: ServerResponse): void {
+function sendPayloadTooLarge(request: IncomingMessage, response: ServerResponse): void {
   const page = pageOf(413, "nginx");
   response.writeHead(413, { "Content-Type": "text/html", "Content-Length": Buffer.byteLength(page), Connection: "close" });
   if (request.readableEnded) return void response.end(page);
@@ -59,8 +59,8 @@ function refuseBody(request: IncomingMessage, response: ServerResponse): void {
   request.once("end", () => response.end()).resume();
 }
 
-function outgoing({ rawHeaders, headers, socket }: IncomingMessage, isSecure: boolean, port: number, isUpgrade: boolean): ProxyHeaders {
-  const own = headersOf(rawHeaders);
+function upstreamHeaders({ rawHeaders, headers, socket }: IncomingMessage, isSecure: boolean, port: number, isUpgrade: boolean): ProxyHeaders {
+  const own = parseRawHeaders(rawHeaders);
   const protocol = own.get("Upgrade");
   removeHopByHop(own);
   if (isUpgrade && protocol) own.set("Upgrade", protocol).set("Connection", ["upgrade"]);
@@ -84,7 +84,7 @@ function outgoing({ rawHeaders, headers, socket }: IncomingMessage, isSecure: bo
 }
 
 /** Connects to the first endpoint that accepts. Each request begins with another endpoint. */
-async function reach(places: readonly BackendAddress[], turn: number, connect: GatewayOptions["connect"]): Promise<Duplex | undefined> {
+async function dialUpstream(places: readonly BackendAddress[], turn: number, connect: GatewayOptions["connect"]): Promise<Duplex | undefined> {
   for (let i = 0; i < places.length; i++) {
     const { address, port } = places[(turn + i) % places.length] as BackendAddress;
     const connection = await connect(address, port).catch(() => undefined);
@@ -95,21 +95,21 @@ async function reach(places: readonly BackendAddress[], turn: number, connect: G
 
 export function createGateway({ sites, endpoints, connect, securePort }: GatewayOptions) {
   let turn = 0;
-  const pass = async (request: IncomingMessage, response: ServerResponse, isSecure: boolean, query: string, way: IngressRoute): Promise<void> => {
-    const upgrade = connectionOf(request);
-    const places = endpoints(way.backend);
-    if (places.length === 0) return refuse(response, 503);
-    const connection = await reach(places, turn++, connect);
-    if (!connection) return refuse(response, 502);
-    const target = way.target === undefined ? (request.url ?? "/") : escapePath(way.target || "/") + query;
-    const headers = outgoing(request, isSecure, request.socket.localPort ?? 0, upgrade !== undefined);
-    const asked = ask(connection, { method: request.method ?? "GET", target, headers });
+  const proxyRequest = async (request: IncomingMessage, response: ServerResponse, isSecure: boolean, query: string, route: IngressRoute): Promise<void> => {
+    const upgrade = getUpgradeConnection(request);
+    const places = endpoints(route.backend);
+    if (places.length === 0) return sendErrorPage(response, 503);
+    const connection = await dialUpstream(places, turn++, connect);
+    if (!connection) return sendErrorPage(response, 502);
+    const target = route.target === undefined ? (request.url ?? "/") : escapePath(route.target || "/") + query;
+    const headers = upstreamHeaders(request, isSecure, request.socket.localPort ?? 0, upgrade !== undefined);
+    const asked = sendProxyRequest(connection, { method: request.method ?? "GET", target, headers });
     response.once("close", () => asked.request.destroy());
     request.on("error", () => asked.request.destroy());
     let size = 0;
     const count = (part: Buffer): void => {
       size += part.length;
-      if (size <= way.largestBody) return;
+      if (size <= route.largestBody) return;
       request.off("data", count).unpipe();
       asked.request.destroy();
       if (response.headersSent) response.destroy();
@@ -117,12 +117,12 @@ export function createGateway({ sites, endpoints, connect, securePort }: Gateway
     if (upgrade) asked.request.end();
     else request.on("data", count).pipe(asked.request);
     const answer = await asked.answer.catch(() => undefined);
-    if (size > way.largestBody) return refuseBody(request, response);
-    if (!answer) return refuse(response, 502);
-    const back = headersOf("response" in answer ? answer.response.rawHeaders : answer.rawHeaders);
+    if (size > route.largestBody) return sendPayloadTooLarge(request, response);
+    if (!answer) return sendErrorPage(response, 502);
+    const back = parseRawHeaders("response" in answer ? answer.response.rawHeaders : answer.rawHeaders);
     if ("response" in answer) {
       if (!upgrade) return void answer.connection.destroy();
-      return switchOver(response, upgrade, answer.connection, answer.head, back);
+      return completeUpgrade(response, upgrade, answer.connection, answer.head, back);
     }
     removeHopByHop(back);
     for (const name of ["Server", "X-Powered-By"]) back.delete(name);
@@ -133,22 +133,22 @@ export function createGateway({ sites, endpoints, connect, securePort }: Gateway
     answer.pipe(response);
   };
   return async (request: IncomingMessage, response: ServerResponse, isSecure: boolean): Promise<void> => {
-    const wanted = read(request);
-    if (!wanted) return refuse(response, 400);
-    const site = siteFor(sites(), wanted.host);
-    const way = wayFor(site, wanted.path);
-    if (Number(request.headers["content-length"] ?? 0) > (way?.largestBody ?? LARGEST_BODY)) return refuseBody(request, response);
+    const wanted = parseRequestTarget(request);
+    if (!wanted) return sendErrorPage(response, 400);
+    const site = matchHost(sites(), wanted.host);
+    const route = matchRoute(site, wanted.path);
+    if (Number(request.headers["content-length"] ?? 0) > (route?.largestBody ?? DEFAULT_MAX_BODY_BYTES)) return sendPayloadTooLarge(request, response);
     const port = securePort();
     if (site?.isRedirected && !isSecure && port !== undefined)
-      return refuse(response, 308, { Location: `https://${wanted.host}${port === 443 ? "" : `:${port}`}${request.url}` });
-    return way ? pass(request, response, isSecure, wanted.query, way) : refuse(response, 404);
+      return sendErrorPage(response, 308, { Location: `https://${wanted.host}${port === 443 ? "" : `:${port}`}${request.url}` });
+    return route ? proxyRequest(request, response, isSecure, wanted.query, route) : sendErrorPage(response, 404);
   };
 }
 
-function switchOver(response: ServerResponse, { socket, head }: UpgradeConnection, connection: Duplex, first: Buffer, headers: ProxyHeaders): void {
+function completeUpgrade(response: ServerResponse, { socket, head }: UpgradeConnection, connection: Duplex, first: Buffer, headers: ProxyHeaders): void {
   const lines = [...headers].flatMap(([name, values]) => values.map((value) => `${name}: ${value}\r\n`));
   response.detachSocket(socket);
   socket.write(Buffer.concat([Buffer.from(`HTTP/1.1 101 Switching Protocols\r\n${lines.join("")}\r\n`, "latin1"), first]));
   socket.on("close", () => connection.destroy());
-  join(socket, head, connection);
+  pipeConnections(socket, head, connection);
 }

@@ -6,11 +6,11 @@ import { createSecureContext, type SecureContext } from "node:tls";
 import { routeUpgrades } from "../../server/http/upgrade.js";
 import type { ControlPlane } from "../controlplane.js";
 import type { ShutdownStack } from "../undo.js";
-import { endpointsIn } from "./endpoints.js";
+import { createEndpointResolver } from "./endpoints.js";
 import { createGateway } from "./gateway.js";
-import { siteFor } from "./match.js";
-import { createIngresses, ensureClass, startStatus } from "./status.js";
-import { type IngressHost, tableOf } from "./table.js";
+import { matchHost } from "./match.js";
+import { watchIngresses, ensureIngressClass, startIngressStatusUpdater } from "./status.js";
+import { type IngressHost, buildRoutingTable } from "./table.js";
 import { SECRETS } from "../../controllers/runtime/api.js";
 
 export interface IngressSettings {
@@ -35,22 +35,22 @@ const listen = (server: Server, port: number): Promise<number> =>
   });
 
 /** Error: the operating system's. */
-export async function openIngress(plane: ControlPlane, { port, tlsPort }: IngressSettings, undo: ShutdownStack): Promise<IngressPorts> {
+export async function openIngress(plane: ControlPlane, { port, tlsPort }: IngressSettings, shutdown: ShutdownStack): Promise<IngressPorts> {
   const { informers, pods, client, context, common } = plane;
-  await ensureClass(client);
-  const known = createIngresses(informers);
-  undo.add(startStatus(context, known));
+  await ensureIngressClass(client);
+  const known = watchIngresses(informers);
+  shutdown.add(startIngressStatusUpdater(context, known));
   let sites: ReadonlyMap<string, IngressHost> | undefined;
-  undo.add(
+  shutdown.add(
     known.follow(() => {
       sites = undefined;
     }),
   );
-  const table = (): ReadonlyMap<string, IngressHost> => (sites ??= tableOf(known.ingresses.list().filter(known.isOurs)));
+  const table = (): ReadonlyMap<string, IngressHost> => (sites ??= buildRoutingTable(known.ingresses.list().filter(known.isOurs)));
   let securePort: number | undefined;
   const gateway = createGateway({
     sites: table,
-    endpoints: endpointsIn(informers),
+    endpoints: createEndpointResolver(informers),
     connect: (address, at) => pods?.serving.connect(address, at) ?? Promise.reject(new Error("no pod runs here")),
     securePort: () => securePort,
   });
@@ -60,7 +60,7 @@ export async function openIngress(plane: ControlPlane, { port, tlsPort }: Ingres
     server.requestTimeout = 0;
     routeUpgrades(server, serve);
     const found = await listen(server, at);
-    undo.add(() => {
+    shutdown.add(() => {
       server.close();
       server.closeAllConnections();
     });
@@ -68,7 +68,7 @@ export async function openIngress(plane: ControlPlane, { port, tlsPort }: Ingres
   };
   /** The certificate that an Ingress names for a host; undefined: the cluster's own certificate is used. */
   const certificateOf = (host: string): SecureContext | undefined => {
-    const [namespace = "", name = ""] = siteFor(table(), host.toLowerCase())?.secret?.split("/") ?? [];
+    const [namespace = "", name = ""] = matchHost(table(), host.toLowerCase())?.secret?.split("/") ?? [];
     const data = informers.informer(SECRETS).get(namespace, name)?.data ?? {};
     const [cert, key] = ["tls.crt", "tls.key"].map((one) => Buffer.from(data[one] ?? "", "base64"));
     return cert?.length && key?.length ? createSecureContext({ cert, key }) : undefined;

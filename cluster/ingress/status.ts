@@ -1,7 +1,7 @@
 /** Decides by class which Ingresses are served, and sets the address in their status. */
 import type { Client, Informers, ResourceRef } from "../../client/client.js";
-import { type As, keyOf, splitKey } from "../../controllers/runtime/api.js";
-import { createQueue } from "../../controllers/runtime/queue.js";
+import { type WithObjectMeta, keyOf, splitKey } from "../../controllers/runtime/api.js";
+import { createWorkQueue } from "../../controllers/runtime/queue.js";
 import type { ControllerContext } from "../../controllers/runtime/types.js";
 import { isDefaultIngressClass } from "../../kinds/networking/ingressclass/index.js";
 import type { KubeObject } from "../../kinds/object.js";
@@ -19,8 +19,8 @@ const OLD_ANNOTATION = "kubernetes.io/ingress.class";
 const ADDRESS = { hostname: "localhost" };
 
 /** Makes the class if it is missing. It becomes the default if there is no other default class. */
-export async function ensureClass(client: Client): Promise<void> {
-  const classes = client.resource<As<IngressClass>>(CLASSES);
+export async function ensureIngressClass(client: Client): Promise<void> {
+  const classes = client.resource<WithObjectMeta<IngressClass>>(CLASSES);
   const { items } = await classes.list("");
   if (items.some(({ metadata, spec }) => spec?.controller === CONTROLLER || metadata.name === NAME)) return;
   const isDefault = !items.some((one) => isDefaultIngressClass(one as KubeObject));
@@ -29,10 +29,10 @@ export async function ensureClass(client: Client): Promise<void> {
 }
 
 /** The Ingresses that mockube serves: those of this class, and those without a class. */
-export function createIngresses(informers: Informers) {
-  const ingresses = informers.informer<As<Ingress>>(INGRESSES);
-  const classes = informers.informer<As<IngressClass>>(CLASSES);
-  const isOurs = ({ metadata, spec }: As<Ingress>): boolean => {
+export function watchIngresses(informers: Informers) {
+  const ingresses = informers.informer<WithObjectMeta<Ingress>>(INGRESSES);
+  const classes = informers.informer<WithObjectMeta<IngressClass>>(CLASSES);
+  const isOurs = ({ metadata, spec }: WithObjectMeta<Ingress>): boolean => {
     const name = spec?.ingressClassName ?? metadata.annotations?.[OLD_ANNOTATION];
     return name === undefined || classes.get("", name)?.spec?.controller === CONTROLLER;
   };
@@ -51,19 +51,19 @@ export function createIngresses(informers: Informers) {
 }
 
 /** Writes the address into the status of the Ingresses. */
-export function startStatus(ctx: ControllerContext, { ingresses, isOurs }: ReturnType<typeof createIngresses>): () => void {
-  const client = ctx.client.resource<As<Ingress>>(INGRESSES);
-  const queue = createQueue(ctx, {
+export function startIngressStatusUpdater(ctx: ControllerContext, { ingresses, isOurs }: ReturnType<typeof watchIngresses>): () => void {
+  const client = ctx.client.resource<WithObjectMeta<Ingress>>(INGRESSES);
+  const queue = createWorkQueue(ctx, {
     name: "ingress",
     async reconcile(key) {
       const { namespace, name } = splitKey(key);
       const ingress = ingresses.get(namespace, name);
       if (!ingress || !isOurs(ingress) || ingress.status?.loadBalancer?.ingress?.length) return;
-      const change = (now: As<Ingress>): As<Ingress> => ({ ...now, status: { ...now.status, loadBalancer: { ingress: [ADDRESS] } } });
+      const change = (now: WithObjectMeta<Ingress>): WithObjectMeta<Ingress> => ({ ...now, status: { ...now.status, loadBalancer: { ingress: [ADDRESS] } } });
       await client.modify(namespace, name, change, { subresource: "status" });
     },
   });
-  const add = (ingress: As<Ingress>): void => queue.add(keyOf(ingress));
+  const add = (ingress: WithObjectMeta<Ingress>): void => queue.add(keyOf(ingress));
   const off = ingresses.handle({ add, update: add });
   return () => {
     off();

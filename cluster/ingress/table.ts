@@ -1,7 +1,7 @@
 /** Combines the rules of all Ingresses by host. Pure. Source: ingress-nginx internal/ingress/controller getBackendServers, template buildLocation. */
 import type { Ingress, IngressBackend, IngressServiceBackend } from "../../kinds/schema/api/networking.v1.js";
 import type { KubeObject } from "../../kinds/object.js";
-import type { As } from "../../controllers/runtime/api.js";
+import type { WithObjectMeta } from "../../controllers/runtime/api.js";
 
 export interface ServiceBackend extends IngressServiceBackend {
   readonly namespace: string;
@@ -35,22 +35,22 @@ export const ANY_HOST = "";
 const ANNOTATION = "nginx.ingress.kubernetes.io/";
 const MATCHES = { Exact: "exact", Prefix: "elements", ImplementationSpecific: "text" } as const;
 
-const backendOf = ({ metadata }: As<Ingress>, { service }: IngressBackend): ServiceBackend | undefined =>
+const toServiceBackend = ({ metadata }: WithObjectMeta<Ingress>, { service }: IngressBackend): ServiceBackend | undefined =>
   service && { ...service, namespace: metadata.namespace ?? "" };
 
-const ageOf = ({ metadata }: KubeObject): string => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
+const creationSortKey = ({ metadata }: KubeObject): string => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
 
 /** `*.example.com` for `a.example.com`. */
 export const toWildcard = (host: string): string => host.replace(/^[^.]+/, "*");
 
 /** Source: config.go, the default of `proxy-body-size`. */
-export const LARGEST_BODY = 2 ** 20;
+export const DEFAULT_MAX_BODY_BYTES = 2 ** 20;
 const UNITS: Readonly<Record<string, number>> = { "": 1, k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
 
 /** 0 means no limit. nginx does not get a text that it would not understand. Source: template.go isValidByteSize. */
-function bytesOf(size: string | undefined): number {
+function parseBodySize(size: string | undefined): number {
   const [, digits, unit = ""] = /^(\d+)([kmg]?)$/i.exec(size?.trim() ?? "") ?? [];
-  if (digits === undefined) return LARGEST_BODY;
+  if (digits === undefined) return DEFAULT_MAX_BODY_BYTES;
   return Number(digits) * (UNITS[unit.toLowerCase()] ?? 1) || Number.POSITIVE_INFINITY;
 }
 
@@ -60,7 +60,7 @@ interface FoundPath extends Omit<IngressPath, "matches"> {
 }
 
 /** In the order in which nginx looks at them: exact paths come first, then the longest ones. */
-function locationsOf(found: readonly FoundPath[]): IngressPath[] {
+function sortLocations(found: readonly FoundPath[]): IngressPath[] {
   if (!found.some(({ isPattern }) => isPattern)) {
     const rank = ({ matches, path }: IngressPath): number => (matches === "exact" ? 1e6 : 0) + path.length;
     return found.map(({ type, isPattern: _, ...rest }) => ({ ...rest, matches: MATCHES[type] })).sort((a, b) => rank(b) - rank(a));
@@ -76,7 +76,7 @@ function locationsOf(found: readonly FoundPath[]): IngressPath[] {
     });
 }
 
-interface Growing {
+interface IngressHostBuilder {
   found: FoundPath[];
   fallback?: IngressHost["fallback"];
   secret?: string;
@@ -84,35 +84,35 @@ interface Growing {
 }
 
 /** The rules by host. If several Ingresses have the same path, the oldest wins. */
-export function tableOf(ingresses: readonly As<Ingress>[]): ReadonlyMap<string, IngressHost> {
-  const sites = new Map<string, Growing>();
-  const siteOf = (host: string): Growing => {
+export function buildRoutingTable(ingresses: readonly WithObjectMeta<Ingress>[]): ReadonlyMap<string, IngressHost> {
+  const sites = new Map<string, IngressHostBuilder>();
+  const getOrAddHost = (host: string): IngressHostBuilder => {
     const site = sites.get(host) ?? { found: [], isRedirected: false };
     sites.set(host, site);
     return site;
   };
-  for (const ingress of ingresses.toSorted((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1))) {
+  for (const ingress of ingresses.toSorted((a, b) => (creationSortKey(a) < creationSortKey(b) ? -1 : 1))) {
     const { rules = [], tls = [], defaultBackend } = ingress.spec ?? {};
-    const said = (what: string): string | undefined => ingress.metadata.annotations?.[ANNOTATION + what];
-    const target = said("rewrite-target");
-    const largestBody = bytesOf(said("proxy-body-size"));
-    const rest = defaultBackend && backendOf(ingress, defaultBackend);
+    const annotation = (what: string): string | undefined => ingress.metadata.annotations?.[ANNOTATION + what];
+    const target = annotation("rewrite-target");
+    const largestBody = parseBodySize(annotation("proxy-body-size"));
+    const rest = defaultBackend && toServiceBackend(ingress, defaultBackend);
     const fallback = rest && { backend: rest, largestBody };
-    if (fallback && rules.length === 0) siteOf(ANY_HOST).fallback ??= fallback;
+    if (fallback && rules.length === 0) getOrAddHost(ANY_HOST).fallback ??= fallback;
     for (const { host = ANY_HOST, http } of rules) {
-      const site = siteOf(host);
+      const site = getOrAddHost(host);
       if (fallback) site.fallback ??= fallback;
       const secure = tls.find(({ hosts = [] }) => hosts.length === 0 || hosts.includes(host) || hosts.includes(toWildcard(host)));
       if (secure?.secretName) site.secret ??= `${ingress.metadata.namespace}/${secure.secretName}`;
-      if (secure) site.isRedirected ||= said("ssl-redirect") !== "false";
+      if (secure) site.isRedirected ||= annotation("ssl-redirect") !== "false";
       for (const { path = "/", pathType, backend } of http?.paths ?? []) {
         const type = pathType as keyof typeof MATCHES;
         if (site.found.some((one) => one.path === path && one.type === type)) continue;
         const isRewritten = (target || path) !== path;
-        const isPattern = isRewritten || said("use-regex") === "true";
-        site.found.push({ path, type, isPattern, backend: backendOf(ingress, backend), ...(isRewritten && { target }), largestBody });
+        const isPattern = isRewritten || annotation("use-regex") === "true";
+        site.found.push({ path, type, isPattern, backend: toServiceBackend(ingress, backend), ...(isRewritten && { target }), largestBody });
       }
     }
   }
-  return new Map([...sites].map(([host, { found, ...site }]) => [host, { ...site, locations: locationsOf(found) }]));
+  return new Map([...sites].map(([host, { found, ...site }]) => [host, { ...site, locations: sortLocations(found) }]));
 }

@@ -12,7 +12,7 @@ export interface KubeconfigSelection {
 }
 
 /** The chosen context, or the current one by default. Throws KubeconfigError. */
-export function chooseContext({ contexts, clusters, users, current }: MergedKubeconfig, wanted?: string): KubeconfigSelection {
+export function selectContext({ contexts, clusters, users, current }: MergedKubeconfig, wanted?: string): KubeconfigSelection {
   const name = wanted || current;
   if (!name && contexts.size + clusters.size + users.size === 0) throw invalid(["no configuration has been provided"]);
   if (!name) throw new KubeconfigError("no current context; choose one with `kubectl config use-context`");
@@ -21,49 +21,49 @@ export function chooseContext({ contexts, clusters, users, current }: MergedKube
   const cluster = clusters.get(context.cluster);
   if (!cluster) throw invalid([`cluster "${context.cluster}" was not found for context "${name}"`]);
   const user = users.get(context.user);
-  const faults = [...(user ? userFaults(context.user, user) : []), ...clusterFaults(context.cluster, cluster)];
-  if (faults.length > 0) throw invalid(faults);
+  const problems = [...(user ? validateAuthInfo(context.user, user) : []), ...validateClusterInfo(context.cluster, cluster)];
+  if (problems.length > 0) throw invalid(problems);
   return { context, cluster, user };
 }
 
-const invalid = (faults: readonly string[]): KubeconfigError =>
-  new KubeconfigError(`invalid configuration: ${faults.length === 1 ? faults[0] : `[${faults.join(", ")}]`}`);
+const invalid = (problems: readonly string[]): KubeconfigError =>
+  new KubeconfigError(`invalid configuration: ${problems.length === 1 ? problems[0] : `[${problems.join(", ")}]`}`);
 
 const PROXIES = ["http:", "https:", "socks5:"];
 
-function clusterFaults(name: string, cluster: KubeconfigCluster): string[] {
+function validateClusterInfo(name: string, cluster: KubeconfigCluster): string[] {
   const { server, "proxy-url": proxy, "certificate-authority": file, "certificate-authority-data": data } = cluster;
   return [
     ...(server ? [] : [`no server found for cluster "${name}"`]),
-    ...(proxy ? proxyFault(proxy).map((fault) => `invalid 'proxy-url' "${proxy}" for cluster "${name}": ${fault}`) : []),
+    ...(proxy ? validateProxyUrl(proxy).map((fault) => `invalid 'proxy-url' "${proxy}" for cluster "${name}": ${fault}`) : []),
     // client-go's words, although it refuses the kubeconfig and neither value overrides the other
     ...(file && data.length > 0
       ? [`certificate-authority-data and certificate-authority are both specified for ${name}. certificate-authority-data will override.`]
       : []),
-    ...unreadable("certificate-authority", file, name),
+    ...validateReadable("certificate-authority", file, name),
   ];
 }
 
-function proxyFault(url: string): string[] {
+function validateProxyUrl(url: string): string[] {
   if (!URL.canParse(url)) return [`could not parse: ${url}`];
   const { protocol } = new URL(url);
   return PROXIES.includes(protocol) ? [] : [`unsupported scheme "${protocol.slice(0, -1)}", must be http, https, or socks5`];
 }
 
-function userFaults(name: string, user: KubeconfigUser): string[] {
+function validateAuthInfo(name: string, user: KubeconfigUser): string[] {
   const { "client-certificate": cert, "client-certificate-data": certData, "client-key": key, "client-key-data": keyData } = user;
   const ways = [...(user.token ? ["token"] : []), ...(user.username || user.password ? ["basicAuth"] : [])];
   const isNobody = user["as-uid"] !== "" || user["as-groups"].length > 0 || Object.keys(user["as-user-extra"]).length > 0;
-  const certFaults = [
+  const certProblems = [
     ...(cert && certData.length > 0 ? [`client-cert-data and client-cert are both specified for ${name}. client-cert-data will override.`] : []),
     ...(key && keyData.length > 0 ? [`client-key-data and client-key are both specified for ${name}; client-key-data will override`] : []),
     ...(key || keyData.length > 0 ? [] : [`client-key-data or client-key must be specified for ${name} to use the clientCert authentication method.`]),
-    ...unreadable("client-cert", cert, name),
-    ...unreadable("client-key", key, name),
+    ...validateReadable("client-cert", cert, name),
+    ...validateReadable("client-key", key, name),
   ];
   return [
-    ...(cert || certData.length > 0 ? certFaults : []),
-    ...(user.exec ? execFaults(name, user.exec, user["auth-provider"] !== undefined) : []),
+    ...(cert || certData.length > 0 ? certProblems : []),
+    ...(user.exec ? validateExecConfig(name, user.exec, user["auth-provider"] !== undefined) : []),
     ...(ways.length > 1 ? [`more than one authentication method found for ${name}; found [${ways.join(" ")}], only one is allowed`] : []),
     ...(isNobody && !user.as ? [`requesting uid, groups or user-extra for ${name} without impersonating a user`] : []),
   ];
@@ -72,11 +72,11 @@ function userFaults(name: string, user: KubeconfigUser): string[] {
 const INTERACTIVE_MODES = ["Never", "IfAvailable", "Always"];
 
 /** The default for configurations of the first version, which lack the field. Source: tools/clientcmd/api/v1 SetDefaults_ExecConfig. */
-export const interactiveModeOf = ({ interactiveMode, apiVersion }: ExecConfig): string =>
+export const effectiveInteractiveMode = ({ interactiveMode, apiVersion }: ExecConfig): string =>
   interactiveMode || (/^client\.authentication\.k8s\.io\/v1(alpha|beta)1$/.test(apiVersion) ? "IfAvailable" : "");
 
-function execFaults(name: string, exec: ExecConfig, hasProvider: boolean): string[] {
-  const mode = interactiveModeOf(exec);
+function validateExecConfig(name: string, exec: ExecConfig, hasProvider: boolean): string[] {
+  const mode = effectiveInteractiveMode(exec);
   const missing = (what: string): string => `${what} must be specified for ${name} to use exec authentication plugin`;
   return [
     ...(hasProvider ? [`authProvider cannot be provided in combination with an exec plugin for ${name}`] : []),
@@ -88,7 +88,7 @@ function execFaults(name: string, exec: ExecConfig, hasProvider: boolean): strin
   ];
 }
 
-function unreadable(what: string, file: string, name: string): string[] {
+function validateReadable(what: string, file: string, name: string): string[] {
   if (!file) return [];
   try {
     accessSync(file, constants.R_OK);

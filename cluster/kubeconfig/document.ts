@@ -26,7 +26,7 @@ export function openKubeconfig(text: string): KubeconfigDocument {
   const kind = root.get("kind");
   if (kind !== undefined && kind !== "Config") throw new KubeconfigError(`it holds an object of kind ${String(kind)}`);
   const json = root.flow === true;
-  const node = (value: unknown): Node => quoted(document.createNode(value, { flow: json }));
+  const node = (value: unknown): Node => quoteAmbiguousScalars(document.createNode(value, { flow: json }));
   const list = (name: KubeconfigSection): YAMLSeq => {
     const found = root.get(name, true) as unknown;
     if (isSeq(found)) {
@@ -41,7 +41,7 @@ export function openKubeconfig(text: string): KubeconfigDocument {
   };
   const find = (items: YAMLSeq, name: string): number => items.items.findIndex((item) => isMap(item) && item.get("name") === name);
   return {
-    config: () => configOf(document),
+    config: () => readEntries(document),
     put(name, item, field, value) {
       const items = list(name);
       const at = find(items, item);
@@ -66,7 +66,7 @@ export function openKubeconfig(text: string): KubeconfigDocument {
   };
 }
 
-function configOf(document: Document): KubeconfigEntries {
+function readEntries(document: Document): KubeconfigEntries {
   let plain: Record<string, unknown>;
   try {
     plain = document.toJS();
@@ -79,7 +79,7 @@ function configOf(document: Document): KubeconfigEntries {
 }
 
 /** Quotes texts that YAML would otherwise read as another type. */
-function quoted<T extends Node>(node: T): T {
+function quoteAmbiguousScalars<T extends Node>(node: T): T {
   visit(node, {
     Scalar(key, scalar) {
       if (key === "key" || (/^[A-Za-z][\w./:@+=-]*$/.test(String(scalar.value)) && !/^(true|false|null|yes|no|on|off|y|n)$/i.test(String(scalar.value))))

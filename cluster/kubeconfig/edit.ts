@@ -1,6 +1,6 @@
 import { type KubeconfigDocument, openKubeconfig } from "./document.js";
-import { type KubeconfigEntries, extensionsOf, fieldsOf, type Gone, hasOurCA, markOf, type KubeconfigItem, named, placeFor, placeOf } from "./place.js";
-import { type AdminConnection, clusterFields, type Mark, NAME, type KubeconfigOwner } from "./text.js";
+import { type KubeconfigEntries, contextExtensions, itemFields, type IsClusterGone, hasOurCA, readOwnerExtension, type KubeconfigItem, findByName, chooseEntryNames, ownedEntryNames } from "./place.js";
+import { type AdminConnection, clusterFields, type OwnerExtension, NAME, type KubeconfigOwner } from "./text.js";
 import { isUserOf } from "./user.js";
 
 /** The context of a cluster in a file, and the context that was current before. */
@@ -10,36 +10,36 @@ export interface ContextChange {
 }
 
 /** Adds a cluster to the text of a kubeconfig, and makes its context the current one. Throws KubeconfigError. */
-export function putCluster(text: string, connection: AdminConnection, owner: KubeconfigOwner, gone: Gone): ContextChange & { readonly text: string } {
+export function putCluster(text: string, connection: AdminConnection, owner: KubeconfigOwner, gone: IsClusterGone): ContextChange & { readonly text: string } {
   const opened = openKubeconfig(text);
   const config = opened.config();
-  const { context, cluster, user } = placeFor(config, owner, gone);
-  const old = named(config.contexts, context);
-  const previous = config.current === context ? markOf(old)?.previousContext : config.current || undefined;
+  const { context, cluster, user } = chooseEntryNames(config, owner, gone);
+  const old = findByName(config.contexts, context);
+  const previous = config.current === context ? readOwnerExtension(old)?.previousContext : config.current || undefined;
   const fields = clusterFields(connection);
   // user settings such as a namespace stay only if it is the same cluster
-  const same = fieldsOf(named(config.clusters, cluster), "cluster")["certificate-authority-data"] === fields["certificate-authority-data"];
+  const same = itemFields(findByName(config.clusters, cluster), "cluster")["certificate-authority-data"] === fields["certificate-authority-data"];
   // users of an earlier cluster with this name are removed
-  if (!same && old) removeUsers(opened, usersOf(config, [old]));
+  if (!same && old) removeUsers(opened, userContexts(config, [old]));
   opened.put("clusters", cluster, "cluster", fields);
   opened.put("users", user, "user", { token: connection.token });
   opened.put("contexts", context, "context", {
-    ...(same ? fieldsOf(old, "context") : {}),
+    ...(same ? itemFields(old, "context") : {}),
     cluster,
     user,
-    extensions: marked(same ? old : undefined, { ...owner, previousContext: previous }),
+    extensions: withOwnerExtension(same ? old : undefined, { ...owner, previousContext: previous }),
   });
   opened.setCurrent(context);
   return { text: opened.text(), context, previous };
 }
 
-const marked = (context: KubeconfigItem | undefined, mark: Mark): KubeconfigItem[] => [
-  ...extensionsOf(context).filter((extension) => extension.name !== NAME),
+const withOwnerExtension = (context: KubeconfigItem | undefined, mark: OwnerExtension): KubeconfigItem[] => [
+  ...contextExtensions(context).filter((extension) => extension.name !== NAME),
   { name: NAME, extension: Object.fromEntries(Object.entries(mark).flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]]))) },
 ];
 
 /** The contexts that were removed, and the context that is current now. */
-export interface Removed {
+export interface RemovedContexts {
   readonly contexts: readonly string[];
   readonly current?: string;
 }
@@ -48,47 +48,47 @@ export interface Removed {
  * Removes mockube clusters from the text of a kubeconfig: that of a state folder, or all. If one of them was current, the context from before it becomes
  * current again. Throws KubeconfigError.
  */
-export function removeClusters(text: string, state?: string): Removed & { readonly text: string } {
+export function removeClusters(text: string, state?: string): RemovedContexts & { readonly text: string } {
   const opened = openKubeconfig(text);
   const config = opened.config();
   const ours = config.contexts.filter((context) => {
-    const mark = markOf(context);
+    const mark = readOwnerExtension(context);
     if (state !== undefined) return mark?.state === state;
-    const place = placeOf(context);
+    const place = ownedEntryNames(context);
     // an entry without a mark comes from a version that wrote none
-    return mark !== undefined || (place !== undefined && place.context === place.cluster && hasOurCA(named(config.clusters, place.cluster)));
+    return mark !== undefined || (place !== undefined && place.context === place.cluster && hasOurCA(findByName(config.clusters, place.cluster)));
   });
   if (ours.length === 0) return { text, contexts: [], current: config.current };
   /** The users of the removed clusters. */
-  const users = usersOf(config, ours);
+  const users = userContexts(config, ours);
   const left = config.contexts.filter((context) => !ours.includes(context) && !users.includes(context));
   /** The last context before this one that is not removed. */
   const earlier = (name: string | undefined): string => {
     const seen = new Set<string>();
-    for (let at = name; at && !seen.has(at); at = markOf(named(ours, at))?.previousContext) {
+    for (let at = name; at && !seen.has(at); at = readOwnerExtension(findByName(ours, at))?.previousContext) {
       seen.add(at);
-      if (named(left, at)) return at;
+      if (findByName(left, at)) return at;
     }
     return "";
   };
   for (const context of ours) remove(opened, context);
   removeUsers(opened, users);
   for (const context of left) {
-    const mark = markOf(context);
-    if (mark?.previousContext && named(ours, mark.previousContext))
+    const mark = readOwnerExtension(context);
+    if (mark?.previousContext && findByName(ours, mark.previousContext))
       opened.put("contexts", String(context.name), "context", {
-        ...fieldsOf(context, "context"),
-        extensions: marked(context, { ...mark, previousContext: earlier(mark.previousContext) || undefined }),
+        ...itemFields(context, "context"),
+        extensions: withOwnerExtension(context, { ...mark, previousContext: earlier(mark.previousContext) || undefined }),
       });
   }
-  const selected = named(users, config.current);
+  const selected = findByName(users, config.current);
   const from = selected ? ours.find((context) => isUserOf(selected, [context]))?.name : config.current;
-  const current = named(ours, from) ? earlier(from) : config.current;
+  const current = findByName(ours, from) ? earlier(from) : config.current;
   if (current !== config.current) opened.setCurrent(current ?? "");
   return { text: opened.text(), contexts: [...ours, ...users].map((context) => String(context.name)), current };
 }
 
-const usersOf = ({ contexts }: KubeconfigEntries, ours: readonly KubeconfigItem[]): KubeconfigItem[] =>
+const userContexts = ({ contexts }: KubeconfigEntries, ours: readonly KubeconfigItem[]): KubeconfigItem[] =>
   contexts.filter((context) => !ours.includes(context) && isUserOf(context, ours));
 
 function removeUsers(opened: KubeconfigDocument, users: readonly KubeconfigItem[]): void {
@@ -96,7 +96,7 @@ function removeUsers(opened: KubeconfigDocument, users: readonly KubeconfigItem[
 }
 
 function remove(opened: KubeconfigDocument, context: KubeconfigItem): void {
-  const place = placeOf(context);
+  const place = ownedEntryNames(context);
   opened.remove("contexts", String(context.name));
   if (!place) return;
   opened.remove("clusters", place.cluster);

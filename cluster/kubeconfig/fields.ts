@@ -2,7 +2,7 @@
  * The fields of a kubeconfig and their types. Unknown fields are ignored; a value of the wrong type is an error, in Go's words. Source: client-go
  * tools/clientcmd/api/v1 types.go.
  */
-import { canonicalBase64, wordOf } from "../../server/codec/specials.js";
+import { canonicalBase64, jsonTypeName } from "../../server/codec/specials.js";
 import { KubeconfigError } from "./error.js";
 
 /** The place of a value: the struct with the field, and the path from the top. */
@@ -19,7 +19,7 @@ interface FieldReader<T> {
 type FieldValue<R> = R extends FieldReader<infer T> ? T : never;
 
 function mismatch(value: unknown, { struct, path }: FieldLocation, go: string): KubeconfigError {
-  return new KubeconfigError(`json: cannot unmarshal ${wordOf(value)} into Go struct field ${struct}.${path} of type ${go}`);
+  return new KubeconfigError(`json: cannot unmarshal ${jsonTypeName(value)} into Go struct field ${struct}.${path} of type ${go}`);
 }
 
 const scalar = <T extends string | boolean>(go: string, zero: T): FieldReader<T> => ({
@@ -137,8 +137,8 @@ export type KubeconfigContext = FieldValue<typeof CONTEXT>;
 export type Kubeconfig = FieldValue<typeof CONFIG>;
 
 /** Reads a parsed document as a kubeconfig. Throws KubeconfigError. */
-export function configIn(value: unknown): Kubeconfig {
-  if (value !== null && !isMap(value)) throw new KubeconfigError(`it holds ${wordOf(value) === "array" ? "a list" : "no fields"}, not a kubeconfig`);
+export function decodeKubeconfig(value: unknown): Kubeconfig {
+  if (value !== null && !isMap(value)) throw new KubeconfigError(`it holds ${jsonTypeName(value) === "array" ? "a list" : "no fields"}, not a kubeconfig`);
   const { kind, apiVersion } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if ((kind || "Config") !== "Config" || (apiVersion || "v1") !== "v1")
     throw new KubeconfigError(`no kind "${String(kind || "Config")}" is registered for version "${String(apiVersion || "v1")}"`);

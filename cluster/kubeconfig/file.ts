@@ -14,7 +14,7 @@ const LOCK_PAUSE_MS = 20;
  * even if this process is killed. A link stays a link; the file keeps its mode and owner. A missing file counts as an empty text. `change` may be called more
  * than once. Errors: KubeconfigError, or the system's. Source of the lock: tools/clientcmd/loader.go lockFile.
  */
-export async function changeKubeconfig(file: string, change: (text: string) => string | Promise<string>): Promise<void> {
+export async function modifyKubeconfig(file: string, change: (text: string) => string | Promise<string>): Promise<void> {
   const target = followLinks(path.resolve(file));
   fs.mkdirSync(path.dirname(target), { recursive: true });
   const found = fs.statSync(target, { throwIfNoEntry: false });
@@ -24,12 +24,12 @@ export async function changeKubeconfig(file: string, change: (text: string) => s
   if (found) fs.accessSync(target, fs.constants.R_OK | fs.constants.W_OK);
   for (const deadline = performance.now() + LOCK_WAIT_MS; ; ) {
     const old = read(target);
-    const next = await change(textOf(file, old));
+    const next = await change(decodeKubeconfigText(file, old));
     if (next === old.toString()) return;
-    const made = prepare(target, next, found);
+    const made = writeReplacement(target, next, found);
     try {
       // the slow work is done before, because a process that is killed while it holds the lock leaves the lock behind
-      if (await underLock([path.resolve(file), target], deadline, () => replace(target, old, next, made))) return;
+      if (await withFileLocks([path.resolve(file), target], deadline, () => replace(target, old, next, made))) return;
     } finally {
       fs.rmSync(made.name, { force: true });
     }
@@ -38,7 +38,7 @@ export async function changeKubeconfig(file: string, change: (text: string) => s
 
 const read = (file: string): Buffer => (fs.existsSync(file) ? fs.readFileSync(file) : Buffer.alloc(0));
 
-function textOf(file: string, bytes: Buffer): string {
+function decodeKubeconfigText(file: string, bytes: Buffer): string {
   try {
     return decodeText(bytes, true);
   } catch {
@@ -61,7 +61,7 @@ interface ReplacementFile {
 }
 
 /** Writes the new text to the disk, in a temporary file next to the old one. */
-function prepare(target: string, text: string, found: fs.Stats | undefined): ReplacementFile {
+function writeReplacement(target: string, text: string, found: fs.Stats | undefined): ReplacementFile {
   const name = `${target}.${randomBytes(6).toString("hex")}`;
   const descriptor = fs.openSync(name, "wx", 0o600);
   try {
@@ -101,7 +101,7 @@ function replace(target: string, old: Buffer, text: string, { name, fits }: Repl
  * Runs a synchronous action while the lock keeps other programs from changing these files. A link and its target are both locked, because other programs may
  * use either name.
  */
-async function underLock<T>(files: readonly string[], deadline: number, action: () => T): Promise<T> {
+async function withFileLocks<T>(files: readonly string[], deadline: number, action: () => T): Promise<T> {
   const locks = [...new Set(files)].sort().map((file) => `${file}.lock`);
   for (;;) {
     const taken: string[] = [];

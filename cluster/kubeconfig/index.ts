@@ -2,24 +2,24 @@ import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { ContextChange } from "./edit.js";
 import { KubeconfigError } from "./error.js";
-import { changeKubeconfig } from "./file.js";
-import type { Gone } from "./place.js";
-import { type Certified, type AdminConnection, kubeconfigText, NAME, type KubeconfigOwner } from "./text.js";
+import { modifyKubeconfig } from "./file.js";
+import type { IsClusterGone } from "./place.js";
+import { type UserCertificate, type AdminConnection, renderKubeconfig, NAME, type KubeconfigOwner } from "./text.js";
 
-export type { ContextChange as Placed } from "./edit.js";
-export { askedFiles, fileOf, offerFile } from "./offered.js";
-export { type AdminConnection as Connection, kubeconfigText, userKubeconfig } from "./text.js";
+export type { ContextChange } from "./edit.js";
+export { kubeconfigDestinations, kubeconfigFileGetter, lazyKubeconfigFile } from "./offered.js";
+export { type AdminConnection, renderKubeconfig, renderUserKubeconfig } from "./text.js";
 
 /** The addresses of clusters in memory that run in this process. */
-const here = new Set<string>();
+const runningServers = new Set<string>();
 
 /** Whether a cluster no longer exists: its state folder was deleted, or, for a cluster in memory, it no longer runs. */
-const gone: Gone = ({ state, pid }, server) => {
+const isClusterGone: IsClusterGone = ({ state, pid }, server) => {
   if (state !== undefined) return !existsSync(path.join(state, "store.db"));
-  return pid === process.pid ? !here.has(server) : !runs(pid);
+  return pid === process.pid ? !runningServers.has(server) : !isProcessRunning(pid);
 };
 
-function runs(pid: number | undefined): boolean {
+function isProcessRunning(pid: number | undefined): boolean {
   try {
     return Boolean(pid) && process.kill(pid as number, 0);
   } catch (error) {
@@ -31,16 +31,16 @@ function runs(pid: number | undefined): boolean {
 /** Adds a cluster to a kubeconfig that may have other entries. Throws KubeconfigError, or the system's errors. */
 export async function writeKubeconfig(file: string, connection: AdminConnection, state: string | undefined): Promise<ContextChange> {
   const owner: KubeconfigOwner = state === undefined ? { pid: process.pid } : { state };
-  const alone = kubeconfigText(connection, owner);
+  const alone = renderKubeconfig(connection, owner);
   const server = /^ {4}server: .*$/m;
   let placed: ContextChange = { context: NAME };
-  if (state === undefined) here.add(connection.server);
-  await changeKubeconfig(file, async (text) => {
+  if (state === undefined) runningServers.add(connection.server);
+  await modifyKubeconfig(file, async (text) => {
     placed = { context: NAME };
     // if the file is empty, was lost in a power cut, or has only this cluster at another port, the YAML library need not be loaded
     if (/^[\s\0]*$/.test(text) || text.replace(server, server.exec(alone)?.[0] ?? "") === alone) return alone;
     const { putCluster } = await import("./edit.js");
-    const { text: changed, ...where } = inFile(file, () => putCluster(text, connection, owner, gone));
+    const { text: changed, ...where } = withFileInError(file, () => putCluster(text, connection, owner, isClusterGone));
     placed = where;
     return changed;
   });
@@ -51,12 +51,12 @@ export async function writeKubeconfig(file: string, connection: AdminConnection,
  * Adds a user to the kubeconfig that has their cluster: the first file with a current context. Returns the name of the new context. Throws KubeconfigError, or
  * the system's errors.
  */
-export async function addUser(files: readonly string[], user: Certified, namespace?: string): Promise<string> {
+export async function addUser(files: readonly string[], user: UserCertificate, namespace?: string): Promise<string> {
   const { hasCurrent, putUser } = await import("./user.js");
   const file = files.find((one) => existsSync(one) && hasCurrent(readFileSync(one, "utf8"))) ?? files[0];
   let context = "";
-  await changeKubeconfig(file, (text) => {
-    const { text: changed, ...where } = inFile(file, () => putUser(text, user, namespace));
+  await modifyKubeconfig(file, (text) => {
+    const { text: changed, ...where } = withFileInError(file, () => putUser(text, user, namespace));
     context = where.context;
     return changed;
   });
@@ -64,21 +64,21 @@ export async function addUser(files: readonly string[], user: Certified, namespa
 }
 
 /** To be called when a cluster has stopped. */
-export const forgetKubeconfig = (server: string): void => void here.delete(server);
+export const forgetKubeconfig = (server: string): void => void runningServers.delete(server);
 
 /** Removes mockube clusters from a kubeconfig: that of a state folder, or all. */
 export async function cleanKubeconfig(file: string, state?: string) {
   const { removeClusters } = await import("./edit.js");
   let removed: Omit<ReturnType<typeof removeClusters>, "text"> = { contexts: [] };
-  await changeKubeconfig(file, (text) => {
-    const { text: changed, ...rest } = inFile(file, () => removeClusters(text, state));
+  await modifyKubeconfig(file, (text) => {
+    const { text: changed, ...rest } = withFileInError(file, () => removeClusters(text, state));
     removed = rest;
     return changed;
   });
   return removed;
 }
 
-function inFile<T>(file: string, action: () => T): T {
+function withFileInError<T>(file: string, action: () => T): T {
   try {
     return action();
   } catch (error) {

@@ -4,7 +4,7 @@ import path from "node:path";
 import { decodeText } from "../../kinds/text.js";
 import { yamlToJson } from "../../server/codec/yaml.js";
 import { KubeconfigError } from "./error.js";
-import { type KubeconfigCluster, type Kubeconfig, type KubeconfigContext, configIn, type KubeconfigUser } from "./fields.js";
+import { type KubeconfigCluster, type Kubeconfig, type KubeconfigContext, decodeKubeconfig, type KubeconfigUser } from "./fields.js";
 
 /** Several kubeconfigs, merged into one. */
 export interface MergedKubeconfig {
@@ -41,14 +41,14 @@ function merge(configs: readonly Kubeconfig[]): MergedKubeconfig {
 async function loadKubeconfig(file: string): Promise<Kubeconfig> {
   const text = decodeText(await readFile(file));
   try {
-    return resolved(configIn((await yamlToJson(text)).value), path.dirname(path.resolve(file)));
+    return resolveLocalPaths(decodeKubeconfig((await yamlToJson(text)).value), path.dirname(path.resolve(file)));
   } catch (error) {
     throw new KubeconfigError(`error loading config file "${file}": ${(error as Error).message}`);
   }
 }
 
 /** Resolves relative paths from the folder of the kubeconfig. Source: ResolveLocalPaths, GetAuthInfoFileReferences. */
-function resolved(config: Kubeconfig, folder: string): Kubeconfig {
+function resolveLocalPaths(config: Kubeconfig, folder: string): Kubeconfig {
   const from = (file: string): string => file && path.resolve(folder, file);
   return {
     ...config,

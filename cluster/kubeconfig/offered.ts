@@ -5,21 +5,21 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { lastingFolder } from "../temporary/index.js";
+import { processTempFolder } from "../temporary/index.js";
 import type { ContextChange } from "./edit.js";
 
 /** The kubeconfig files to which a cluster with these options is written. A state folder always has one, for `mockube kubeconfig` and the other commands. */
-export function askedFiles({ kubeconfig, state }: { readonly kubeconfig?: string; readonly state?: string }): readonly string[] {
+export function kubeconfigDestinations({ kubeconfig, state }: { readonly kubeconfig?: string; readonly state?: string }): readonly string[] {
   const files = [kubeconfig, state && path.join(state, "kubeconfig")];
   return [...new Set(files.flatMap((file) => (file ? [path.resolve(file)] : [])))];
 }
 
 /** Returns a function that gives the path of a file with this text. The file is written at the first call, and removed when the process ends. */
-export function offerFile(text: string): () => string {
+export function lazyKubeconfigFile(text: string): () => string {
   let file: string | undefined;
   return () => {
     if (file !== undefined && existsSync(file)) return file;
-    file ??= path.join(lastingFolder(), `kubeconfig-${randomBytes(4).toString("hex")}`);
+    file ??= path.join(processTempFolder(), `kubeconfig-${randomBytes(4).toString("hex")}`);
     // another process may have removed the temporary folder
     mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
     writeFileSync(file, text, { mode: 0o600 });
@@ -31,7 +31,7 @@ export function offerFile(text: string): () => string {
 const CURRENT = /^current-context: ["']?([^\s"']+)/m;
 
 /** Whether the file's current context is still the one for this server. Users may choose another context, and other clusters may be added. */
-function leadsTo(server: string, file: string, { context }: ContextChange): boolean {
+function pointsToServer(server: string, file: string, { context }: ContextChange): boolean {
   // KUBECONFIG is a list, so a path that contains its separator cannot be used
   if (file.includes(path.delimiter)) return false;
   try {
@@ -43,8 +43,8 @@ function leadsTo(server: string, file: string, { context }: ContextChange): bool
   }
 }
 
-/** Returns a function that gives the path of a kubeconfig for a cluster: `asked` while its current context is this cluster, else a file of its own. */
-export function fileOf({ server, kubeconfig }: { readonly server: string; readonly kubeconfig: string }, asked?: string, placed?: ContextChange): () => string {
-  const own = offerFile(kubeconfig);
-  return () => (asked !== undefined && placed && leadsTo(server, asked, placed) ? asked : own());
+/** Returns a function that gives the path of a kubeconfig for a cluster: `requestedFile` while its current context is this cluster, else a file of its own. */
+export function kubeconfigFileGetter({ server, kubeconfig }: { readonly server: string; readonly kubeconfig: string }, requestedFile?: string, contextChange?: ContextChange): () => string {
+  const own = lazyKubeconfigFile(kubeconfig);
+  return () => (requestedFile !== undefined && contextChange && pointsToServer(server, requestedFile, contextChange) ? requestedFile : own());
 }

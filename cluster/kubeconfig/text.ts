@@ -16,20 +16,20 @@ export interface KubeconfigOwner {
 }
 
 /** The extension that mockube adds to its context. */
-export interface Mark extends KubeconfigOwner {
+export interface OwnerExtension extends KubeconfigOwner {
   /** The context that was current before mockube's. */
   readonly previousContext?: string;
 }
 
 /** The name of mockube's extension, and of the first cluster and context in a file. */
 export const NAME = "mockube";
-export const userOf = (name: string): string => `${name}-admin`;
+export const adminUserName = (name: string): string => `${name}-admin`;
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 export const clusterFields = ({ server, ca }: AdminConnection) => ({ server, "certificate-authority-data": base64(ca) });
 
 /** A kubeconfig with one cluster, one user, and one context, which is the current one. */
-export function kubeconfigText(connection: AdminConnection, mark?: Mark): string {
+export function renderKubeconfig(connection: AdminConnection, mark?: OwnerExtension): string {
   const { server, "certificate-authority-data": ca } = clusterFields(connection);
   return `apiVersion: v1
 kind: Config
@@ -39,20 +39,20 @@ clusters:
     server: ${server}
     certificate-authority-data: ${ca}
 users:
-- name: ${userOf(NAME)}
+- name: ${adminUserName(NAME)}
   user:
     token: ${connection.token}
 contexts:
 - name: ${NAME}
   context:
     cluster: ${NAME}
-    user: ${userOf(NAME)}
-${mark ? extensionText(mark) : ""}current-context: ${NAME}
+    user: ${adminUserName(NAME)}
+${mark ? renderExtension(mark) : ""}current-context: ${NAME}
 preferences: {}
 `;
 }
 
-const extensionText = (mark: Mark): string => `    extensions:
+const renderExtension = (mark: OwnerExtension): string => `    extensions:
     - name: ${NAME}
       extension:
 ${Object.entries(mark)
@@ -68,21 +68,21 @@ interface ClusterAddress {
 }
 
 /** A certificate and its key, in PEM. */
-export interface Certified {
+export interface UserCertificate {
   readonly name: string;
   readonly cert: string;
   readonly key: string;
 }
 
-export const userFields = ({ cert, key }: Certified) => ({ "client-certificate-data": base64(cert), "client-key-data": base64(key) });
+export const userFields = ({ cert, key }: UserCertificate) => ({ "client-certificate-data": base64(cert), "client-key-data": base64(key) });
 /** The name of a context, as kubeadm builds it. */
-export const contextOf = (user: string, cluster: string): string => `${user}@${cluster}`;
+export const contextName = (user: string, cluster: string): string => `${user}@${cluster}`;
 
 /** A kubeconfig for one user. */
-export function userKubeconfig({ server, ca }: ClusterAddress, user: Certified, namespace?: string): string {
+export function renderUserKubeconfig({ server, ca }: ClusterAddress, user: UserCertificate, namespace?: string): string {
   const { "client-certificate-data": cert, "client-key-data": key } = userFields(user);
   const name = JSON.stringify(user.name);
-  const context = JSON.stringify(contextOf(user.name, NAME));
+  const context = JSON.stringify(contextName(user.name, NAME));
   return `apiVersion: v1
 kind: Config
 clusters:

@@ -13,12 +13,12 @@ import type { KubeletPlace } from "../../kubelet/node/status.js";
 import type { PodLogOptions } from "../../kinds/schema/api/core.v1.js";
 import type { KeyAndCert } from "../../server/auth/ca.js";
 import type { ContainerReference, LogStream, StreamingRuntime } from "../../server/streams/pods.js";
-import { forwardRemotely, runRemotely } from "./streams.js";
+import { portForwardOverWebSocket, execOverWebSocket } from "./streams.js";
 
-const DIAL_MS = 30_000;
+const DIAL_TIMEOUT_MS = 30_000;
 
 /** Where a node says that its kubelet is. Host names are not looked up. */
-function placeOf(node: Node | undefined): KubeletPlace | undefined {
+function kubeletAddress(node: Node | undefined): KubeletPlace | undefined {
   const { addresses = [], daemonEndpoints } = node?.status ?? {};
   const address = addresses.find((one) => one.type === "InternalIP" && isIP(one.address) > 0)?.address;
   const port = daemonEndpoints?.kubeletEndpoint?.Port;
@@ -38,26 +38,26 @@ function logQuery(options: PodLogOptions): string {
 }
 
 /** `identity`: the client certificate by which the kubelets know this API server. */
-export function outerKubelets(informers: () => Informers, identity: () => KeyAndCert): StreamingRuntime {
+export function createRemoteKubeletRuntime(informers: () => Informers, identity: () => KeyAndCert): StreamingRuntime {
   /** Like kube-apiserver without `--kubelet-certificate-authority`, this does not verify the kubelet's certificate. */
   const dial = async ({ address: host, port }: KubeletPlace): Promise<TLSSocket> => {
     const { key, cert } = identity();
     const socket = connectSafely({ host, port, key, cert, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] });
-    const timer = setTimeout(() => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`)), DIAL_MS);
+    const timer = setTimeout(() => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`)), DIAL_TIMEOUT_MS);
     await once(socket, "secureConnect").finally(() => clearTimeout(timer));
     return socket;
   };
-  const reach = (namespace: string, name: string): Promise<Duplex> => {
+  const dialPodKubelet = (namespace: string, name: string): Promise<Duplex> => {
     const pod = informers().informer<Pod>(PODS).get(namespace, name);
-    const place = placeOf(
+    const place = kubeletAddress(
       informers()
         .informer<Node>(NODES)
         .get("", pod?.spec.nodeName ?? ""),
     );
     return place ? dial(place) : Promise.reject(unreachable());
   };
-  const pathOf = (root: string, { namespace, pod, container }: ContainerReference): string => `/${root}/${namespace}/${pod}/${container}`;
-  const talk: StreamingRuntime["exec"] = async (target, command, streams, terminal) => {
+  const containerPath = (root: string, { namespace, pod, container }: ContainerReference): string => `/${root}/${namespace}/${pod}/${container}`;
+  const execOrAttach: StreamingRuntime["exec"] = async (target, command, streams, terminal) => {
     const { stdin, stdout, stderr } = streams;
     const query = new URLSearchParams({
       ...(stdin && { input: "1" }),
@@ -66,14 +66,14 @@ export function outerKubelets(informers: () => Informers, identity: () => KeyAnd
       ...(terminal && { tty: "1" }),
     });
     for (const word of command) query.append("command", word);
-    const path = `${pathOf(command.length > 0 ? "exec" : "attach", target)}?${query}`;
-    return runRemotely(await reach(target.namespace, target.pod), path, streams, terminal);
+    const path = `${containerPath(command.length > 0 ? "exec" : "attach", target)}?${query}`;
+    return execOverWebSocket(await dialPodKubelet(target.namespace, target.pod), path, streams, terminal);
   };
 
   return {
     async logs(target, options): Promise<LogStream> {
-      const connection = await reach(target.namespace, target.pod);
-      const asked = request({ createConnection: () => connection as never, path: pathOf("containerLogs", target) + logQuery(options) });
+      const connection = await dialPodKubelet(target.namespace, target.pod);
+      const asked = request({ createConnection: () => connection as never, path: containerPath("containerLogs", target) + logQuery(options) });
       asked.end();
       const [response] = await once(asked, "response");
       const end = (): void => void connection.destroy();
@@ -83,14 +83,14 @@ export function outerKubelets(informers: () => Informers, identity: () => KeyAnd
       end();
       throw Object.assign(new Error(text.trim()), { status: response.statusCode });
     },
-    exec: talk,
-    attach: (target, streams) => talk(target, [], streams, undefined),
+    exec: execOrAttach,
+    attach: (target, streams) => execOrAttach(target, [], streams, undefined),
     async forward({ namespace, pod }, port) {
-      return forwardRemotely(await reach(namespace, pod), `/portForward/${namespace}/${pod}?port=${port}`);
+      return portForwardOverWebSocket(await dialPodKubelet(namespace, pod), `/portForward/${namespace}/${pod}?port=${port}`);
     },
     async connect(address, port) {
       const nodes = informers().informer<Node>(NODES).list();
-      const place = nodes.map(placeOf).find((one) => one?.address === address && one.port === port);
+      const place = nodes.map(kubeletAddress).find((one) => one?.address === address && one.port === port);
       // the network of pods is on the nodes
       if (!place) throw unreachable();
       return dial(place);

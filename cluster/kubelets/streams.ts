@@ -24,7 +24,7 @@ interface EndStatus {
 /** What the API server puts before the error again. */
 const WRAPPED = /^(Internal error occurred: )*(error (executing command in|attaching to) container: )?/;
 
-function codeOf(text: string): number {
+function parseExitCode(text: string): number {
   // the connection broke
   if (text === "") throw new Error("EOF");
   const { status, message, details } = JSON.parse(text) as EndStatus;
@@ -50,7 +50,7 @@ async function openSocket(connection: Duplex, path: string, protocols: readonly 
 }
 
 /** `path`: with the query that says which streams there are. */
-export async function runRemotely(connection: Duplex, path: string, streams: CommandStreams, terminal?: TerminalSize): Promise<ContainerSession> {
+export async function execOverWebSocket(connection: Duplex, path: string, streams: CommandStreams, terminal?: TerminalSize): Promise<ContainerSession> {
   const socket = await openSocket(connection, path, PROTOCOLS);
   const channels = new Channels(socket, CHANNELS, socket.protocol, systemClock);
   let status = "";
@@ -72,24 +72,24 @@ export async function runRemotely(connection: Duplex, path: string, streams: Com
     exited: once(socket, "close")
       // what has arrived is passed on first
       .then(() => Promise.all(outputs.map((output) => finished(output).catch(() => {}))))
-      .then(() => codeOf(status)),
+      .then(() => parseExitCode(status)),
     resize,
     end: () => socket.terminate(),
   };
 }
 
-const [DATA, FAULT] = [0, 1];
+const [DATA, PORT_ERROR] = [0, 1];
 /** Both channels of a port begin with its number, in two bytes. */
 const PORT_BYTES = 2;
 
 /** `path`: with one port in the query. */
-export async function forwardRemotely(connection: Duplex, path: string): Promise<Duplex> {
+export async function portForwardOverWebSocket(connection: Duplex, path: string): Promise<Duplex> {
   const socket = await openSocket(connection, path, PROTOCOLS.slice(1));
   const channels = new Channels(socket, 2, socket.protocol, systemClock);
   const readable = channels.reader(DATA);
   const port = Duplex.from({ readable, writable: channels.writer(DATA) });
   let isNumber = true;
-  channels.listen(FAULT, (bytes) => {
+  channels.listen(PORT_ERROR, (bytes) => {
     if (!isNumber) port.destroy(new Error(bytes.toString()));
     isNumber = false;
   });

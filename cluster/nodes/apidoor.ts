@@ -1,9 +1,9 @@
 import { connect } from "node:net";
 import { pipeline } from "node:stream";
 import type { Informers } from "../../client/client.js";
-import { type As, ENDPOINT_SLICES } from "../../controllers/runtime/api.js";
+import { type WithObjectMeta, ENDPOINT_SLICES } from "../../controllers/runtime/api.js";
 import type { EndpointSlice } from "../../kinds/schema/api/discovery.v1.js";
-import type { InnerDoor } from "../network.js";
+import type { InProcessListener } from "../network.js";
 
 /** The Service `kubernetes` as the cluster knows it: where pods reach the API server. */
 export interface ApiEndpoints {
@@ -12,7 +12,7 @@ export interface ApiEndpoints {
 }
 
 export function apiEndpoints(informers: Informers): ApiEndpoints | undefined {
-  const slice = informers.informer<As<EndpointSlice>>(ENDPOINT_SLICES).get("default", "kubernetes");
+  const slice = informers.informer<WithObjectMeta<EndpointSlice>>(ENDPOINT_SLICES).get("default", "kubernetes");
   const port = slice?.ports?.[0]?.port;
   return port === undefined
     ? undefined
@@ -20,7 +20,7 @@ export function apiEndpoints(informers: Informers): ApiEndpoints | undefined {
 }
 
 /** Leads the pods' connections to the API server there, which is the only place outside of this process that they reach. `url`: its address in the kubeconfig. */
-export function apiDoor(informers: Informers, url: string): InnerDoor | undefined {
+export function createApiServerProxy(informers: Informers, url: string): InProcessListener | undefined {
   const endpoints = apiEndpoints(informers);
   if (!endpoints) return undefined;
   const { hostname, port, protocol } = new URL(url);

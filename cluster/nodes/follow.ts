@@ -10,13 +10,13 @@ const CONFIG_MAPS: ResourceRef = { group: "", version: "v1", resource: "configma
 const POLICIES: ResourceRef = { group: "networking.k8s.io", version: "v1", resource: "networkpolicies" };
 
 /** Nodes come first: they tell which pods count. */
-export const FOLLOWED: readonly ResourceRef[] = [
+export const WATCHED_RESOURCES: readonly ResourceRef[] = [
   ...[NODES, LEASES, PODS, CONFIG_MAPS, SECRETS, CLAIMS, VOLUMES, CLASSES, ATTRIBUTES_CLASSES, CSI_DRIVERS],
   ...[NAMESPACES, SERVICES, ENDPOINT_SLICES, POLICIES, RESOURCE_CLAIMS, RESOURCE_SLICES],
 ];
 
 /** `counts`: whether a pod is on a simulated node. Secrets and ConfigMaps of other namespaces stay where they are. */
-export const selections = (counts: (pod: Pod) => boolean): readonly InformerSelection[] => {
+export const informerSelections = (counts: (pod: Pod) => boolean): readonly InformerSelection[] => {
   const beside = { ref: PODS, counts: (pod: object) => counts(pod as Pod) };
   return [
     { ref: NODES, isLean: true },

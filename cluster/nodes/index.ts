@@ -4,13 +4,13 @@ import os from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createRemoteClient, createRemoteInformers } from "../../client/remote/index.js";
-import { type As, NODES, type Node, PODS, type Pod, SERVICES } from "../../controllers/runtime/api.js";
+import { type WithObjectMeta, NODES, type Node, PODS, type Pod, SERVICES } from "../../controllers/runtime/api.js";
 import { createActivity } from "../../controllers/runtime/activity.js";
 import { steadyClock } from "../../controllers/runtime/steady-clock.js";
-import { createContext, silentLog } from "../../controllers/runtime/context.js";
+import { createControllerContext, silentLog } from "../../controllers/runtime/context.js";
 import { createJournal } from "../../controllers/runtime/journal.js";
 import { isPodTerminal } from "../../controllers/runtime/podutil.js";
-import type { Clock, Log } from "../../controllers/runtime/types.js";
+import type { Clock, Logger } from "../../controllers/runtime/types.js";
 import { createNodeProvisioner } from "../../controllers/volume/provisioner/index.js";
 import { driversOf } from "../../controllers/volume/index.js";
 import { startDns } from "../../dns/index.js";
@@ -22,13 +22,13 @@ import { shareByLeases } from "../../kubelet/sharing/index.js";
 import { createUsage } from "../../kubelet/usage.js";
 import type { Programs } from "../../programs/own/types.js";
 import type { ServerAccess } from "../access.js";
-import { createPods } from "../pods.js";
-import { remoteServer } from "../remote.js";
-import { createUndo } from "../undo.js";
-import { kubeletAccess } from "./access.js";
+import { createSimulatedPods } from "../pods.js";
+import { createTransport } from "../remote.js";
+import { createShutdownStack } from "../undo.js";
+import { createKubeletAuth } from "./access.js";
 import { reachableAddress } from "./address.js";
-import { apiDoor, apiEndpoints } from "./apidoor.js";
-import { FOLLOWED, selections } from "./follow.js";
+import { createApiServerProxy, apiEndpoints } from "./apidoor.js";
+import { WATCHED_RESOURCES, informerSelections } from "./follow.js";
 import { monitorOutages } from "./outage.js";
 import { kubeletPorts } from "./ports.js";
 import { registerNodes } from "./register.js";
@@ -49,7 +49,7 @@ export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "s
   /** The StorageClass for volumes on these nodes; "": none. */
   readonly storageClass: string;
   readonly programs?: Programs;
-  readonly log?: Log | undefined;
+  readonly log?: Logger | undefined;
   /** By default the time of the machine. */
   readonly clock?: Clock;
   onProgress?(step: string): void;
@@ -79,32 +79,32 @@ const newIdentity = (): string =>
 
 export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
   const { access, folder, storageClass, onProgress: progress = () => {}, pace = "brisk", images = "known" } = options;
-  const undo = createUndo();
+  const shutdown = createShutdownStack();
   try {
     const clock = options.clock ?? steadyClock();
     const outages = monitorOutages(options.log ?? silentLog, clock, () => all.reconnect());
-    undo.add(outages.stop);
+    shutdown.add(outages.stop);
     const { log } = outages;
-    const server = remoteServer(access);
-    undo.add(() => server.close());
+    const server = createTransport(access);
+    shutdown.add(() => server.close());
     const isOnSimulated = ({ spec }: Pod): boolean => {
       const node = all.informer<Node>(NODES).get("", spec.nodeName ?? "");
       return node !== undefined && isSimulated(node);
     };
     const all = createRemoteInformers(server, {
-      selections: selections(isOnSimulated),
+      selections: informerSelections(isOnSimulated),
       report(error, { resource }) {
         outages.observe(error);
         log.warn({ resource, error: error.message }, "cannot list or watch a resource");
       },
     });
-    undo.add(() => all.stop());
+    shutdown.add(() => all.stop());
     const client = createRemoteClient(server, { informers: all });
 
     progress("Reading the cluster");
     await all.ready([NODES]);
-    await all.ready(FOLLOWED);
-    const clusterIPs = serviceNetwork(all.informer<As<core.Service>>(SERVICES).get("default", "kubernetes"));
+    await all.ready(WATCHED_RESOURCES);
+    const clusterIPs = serviceNetwork(all.informer<WithObjectMeta<core.Service>>(SERVICES).get("default", "kubernetes"));
     progress("Making the nodes");
     if (storageClass !== "") await ensureStorageClass(client, storageClass);
     const made = await registerNodes(simulatedNodes(options.pools, options.taints), { client, informers: all, clusterIPs, pause: (ms) => sleep(ms) });
@@ -119,8 +119,8 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
         Object.values(here).flatMap((one) => one ?? []),
         await localAddress(server),
       );
-    const kubelets = await kubeletAccess(client, clock, log);
-    undo.add(() => kubelets.stop());
+    const kubelets = await createKubeletAuth(client, clock, log);
+    shutdown.add(() => kubelets.stop());
     const ports = kubeletPorts(address, kubelets.clients, (node) => pods.server(node));
     const everyPod = all.informer<Pod>(PODS);
     everyPod.addIndex(BY_UID, ({ metadata }) => [metadata.uid ?? ""]);
@@ -130,19 +130,19 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       return pod !== undefined && !isPodTerminal(pod) && own.has(pod.spec.nodeName ?? "");
     };
     const tokens = remoteTokens({ client, clock, log, isRunning });
-    undo.add(tokens.stop);
+    shutdown.add(tokens.stop);
     const [activity, journal] = [createActivity(), createJournal(clock)];
     const usage = createUsage(pace, () => informers);
     await mkdir(folder, { recursive: true });
     const dns = await startDns({ informers: all, clock, host: address, port: false, log, random: Math.random, outside: false });
-    undo.add(() => dns.stop());
-    const pods = createPods({
+    shutdown.add(() => dns.stop());
+    const pods = createSimulatedPods({
       ...{ clock, activity, journal, folder, clusterIPs, usage, pace, images },
-      nameServer: all.informer<As<core.Service>>(SERVICES).get("kube-system", "kube-dns")?.spec?.clusterIP,
+      nameServer: all.informer<WithObjectMeta<core.Service>>(SERVICES).get("kube-system", "kube-dns")?.spec?.clusterIP,
       informers: () => informers,
       random: Math.random,
       dns: () => dns,
-      api: () => apiDoor(all, access.url),
+      api: () => createApiServerProxy(all, access.url),
       access: { ...kubelets, secure: ports.secure },
       token: tokens.issue,
       hasTokens: tokens.has,
@@ -156,8 +156,8 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       calm: async () => {},
       isElsewhere: (of, name) => (of === "pod" ? podWith(name) : all.informer<Node>(NODES).get("", name)) !== undefined,
     });
-    undo.add(() => pods.stop());
-    const context = createContext({ client, informers, clock, log, random: Math.random, activity, journal, longestRetryMs: LONGEST_RETRY_MS });
+    shutdown.add(() => pods.stop());
+    const context = createControllerContext({ client, informers, clock, log, random: Math.random, activity, journal, longestRetryMs: LONGEST_RETRY_MS });
     const drivers = driversOf({ volumesDir: path.join(folder, "volumes") });
     const running = [pods.kubelet, createNodeProvisioner(drivers)].map((controller) => controller.start(context));
 
@@ -182,7 +182,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
         },
       },
     });
-    undo.add(async () => {
+    shutdown.add(async () => {
       for (const one of running.reverse()) one.stop();
       await sharing.stop();
     });
@@ -192,10 +192,10 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       address,
       folder,
       count: () => ({ all: all.informer<Node>(NODES).list().filter(isSimulated).length, own: taken.size }),
-      stop: () => undo.unwind(),
+      stop: () => shutdown.unwind(),
     };
   } catch (error) {
-    await undo.unwind();
+    await shutdown.unwind();
     throw error;
   }
 }
@@ -205,10 +205,10 @@ const BY_UID = "nodes/uid";
 const LONGEST_RETRY_MS = 10_000;
 
 /** The addresses of Services. The API server has the first one; how many follow is not published everywhere. */
-const serviceNetwork = (service: As<core.Service> | undefined): string => `${(service?.spec?.clusterIP ?? "10.96.0.1").replace(/\.\d+\.\d+$/, ".0.0")}/16`;
+const serviceNetwork = (service: WithObjectMeta<core.Service> | undefined): string => `${(service?.spec?.clusterIP ?? "10.96.0.1").replace(/\.\d+\.\d+$/, ".0.0")}/16`;
 
 /** The address from which this machine connects to the API server. */
-async function localAddress(server: ReturnType<typeof remoteServer>): Promise<string> {
+async function localAddress(server: ReturnType<typeof createTransport>): Promise<string> {
   const socket = await server.connect();
   const { localAddress: address = "127.0.0.1" } = socket;
   socket.destroy();

@@ -1,6 +1,6 @@
 /** Reports an outage of the API server in two log lines, however many requests fail in between. */
-import { isRefusal } from "../../client/remote/index.js";
-import type { Clock, Log, Timer } from "../../controllers/runtime/types.js";
+import { isRejectedByServer } from "../../client/remote/index.js";
+import type { Clock, Logger, Timer } from "../../controllers/runtime/types.js";
 
 /**
  * An outage ends when a request has succeeded and none has failed for this long. By then the heartbeats that were sent during the outage have timed out, and a
@@ -10,13 +10,13 @@ const STABLE_MS = 10_000;
 
 interface OutageMonitor {
   /** The log for all components. During an outage, their warnings with an `error` field go to the debug level. */
-  readonly log: Log;
+  readonly log: Logger;
   /** Takes the error of a request, or undefined for a success. */
   observe(error: Error | undefined): void;
   stop(): void;
 }
 
-export function monitorOutages(log: Log, clock: Clock, onRecovery: () => void): OutageMonitor {
+export function monitorOutages(log: Logger, clock: Clock, onRecovery: () => void): OutageMonitor {
   let startedAt: number | undefined;
   let recovery: Timer | undefined;
   const cancelRecovery = (): void => {
@@ -37,7 +37,7 @@ export function monitorOutages(log: Log, clock: Clock, onRecovery: () => void): 
       error: (fields, message) => log.error(fields, message),
     },
     observe(error) {
-      if (error && !isRefusal(error)) {
+      if (error && !isRejectedByServer(error)) {
         cancelRecovery();
         if (startedAt !== undefined) return;
         startedAt = clock.now();

@@ -3,12 +3,12 @@
  * of them.
  */
 import { Socket } from "node:net";
-import type { Authorities } from "../../server/auth/clientcertificates.js";
-import { makeCertificates } from "../../server/auth/ca.js";
-import { createEntrance } from "../../server/http/entrance.js";
+import type { ClientCaBundle } from "../../server/auth/clientcertificates.js";
+import { generateCertificates } from "../../server/auth/ca.js";
+import { createTlsTerminator } from "../../server/http/entrance.js";
 import type { KubeletPlace } from "../../kubelet/node/status.js";
 import type { KubeletServer, KubeletServerOptions } from "../kubeletserver.js";
-import { type ListeningPort, listenAt } from "../sockets.js";
+import { type ListeningPort, listenTcp } from "../sockets.js";
 
 interface KubeletPorts {
   /** Resolves when the node's kubelet can be reached. Error: the operating system's. */
@@ -20,16 +20,16 @@ interface KubeletPorts {
 }
 
 /** `address`: where to listen, and what the Node objects say. `server`: the server of a node's kubelet. */
-export function kubeletPorts(address: string, clients: () => Authorities, server: (node: string) => KubeletServer): KubeletPorts {
-  const { server: own, ca } = makeCertificates([], [address], Date.now());
-  const entrance = createEntrance({ key: own.key, cert: `${own.cert}\n${ca.cert}`, clients });
+export function kubeletPorts(address: string, clients: () => ClientCaBundle, server: (node: string) => KubeletServer): KubeletPorts {
+  const { server: own, ca } = generateCertificates([], [address], Date.now());
+  const entrance = createTlsTerminator({ key: own.key, cert: `${own.cert}\n${ca.cert}`, clients });
   const open = new Map<string, Promise<ListeningPort>>();
   const ports = new Map<string, number>();
   return {
     async open(node) {
       const known = open.get(node);
       if (known) return void (await known);
-      const opening = listenAt(address, 0, (socket) => server(node).enter(socket));
+      const opening = listenTcp(address, 0, (socket) => server(node).enter(socket));
       open.set(node, opening);
       try {
         ports.set(node, (await opening).port);
@@ -47,6 +47,6 @@ export function kubeletPorts(address: string, clients: () => Authorities, server
       ports.delete(node);
     },
     of: (node) => ({ address, port: ports.get(node) ?? 0 }),
-    secure: (connection, inner) => (connection instanceof Socket ? entrance.enter(connection, inner) : entrance.enterInside(connection, inner)),
+    secure: (connection, inner) => (connection instanceof Socket ? entrance.accept(connection, inner) : entrance.acceptInProcess(connection, inner)),
   };
 }

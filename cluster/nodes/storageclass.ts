@@ -1,5 +1,5 @@
 import type { Client } from "../../client/client.js";
-import { isAlreadyExists, unless } from "../../controllers/runtime/errors.js";
+import { isAlreadyExists, ignoreErrors } from "../../controllers/runtime/errors.js";
 import { CLASSES, DEFAULT_CLASS, type StorageClass } from "../../controllers/volume/api.js";
 import { NODE_VOLUMES } from "../../controllers/volume/driver/models.js";
 
@@ -17,5 +17,5 @@ export async function ensureStorageClass(client: Client, name: string): Promise<
     // the node of the first pod has the volume
     volumeBindingMode: "WaitForFirstConsumer",
   };
-  await classes.create("", made).catch(unless(isAlreadyExists));
+  await classes.create("", made).catch(ignoreErrors(isAlreadyExists));
 }

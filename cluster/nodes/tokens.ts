@@ -1,15 +1,15 @@
 /** Requests the service account tokens of pods from a remote API server, and renews them before they expire. Source: pkg/kubelet/token/token_manager.go. */
 import type { Client } from "../../client/client.js";
-import { hasServerStatus, isRefusal } from "../../client/remote/index.js";
+import { hasServerStatus, isRejectedByServer } from "../../client/remote/index.js";
 import type { Pod } from "../../controllers/runtime/api.js";
-import { messageOf } from "../../controllers/runtime/errors.js";
-import type { Clock, Log, Timer } from "../../controllers/runtime/types.js";
+import { errorMessage } from "../../controllers/runtime/errors.js";
+import type { Clock, Logger, Timer } from "../../controllers/runtime/types.js";
 import type { IssueToken } from "../../kubelet/inside/tokens.js";
 
 interface RemoteTokensOptions {
   readonly client: Client;
   readonly clock: Clock;
-  readonly log: Log;
+  readonly log: Logger;
   /** Whether the pod still runs in this process. The tokens of other pods are dropped instead of renewed. */
   isRunning(pod: Pod): boolean;
 }
@@ -26,10 +26,10 @@ interface RemoteTokens {
 
 const SERVICE_ACCOUNTS = { group: "", version: "v1", resource: "serviceaccounts" };
 /** The default of expirationSeconds. */
-const SECONDS = 3600;
+const DEFAULT_EXPIRATION_SECONDS = 3600;
 /** A token is renewed after this part of its lifetime, or after a day. */
-const USED = 0.8;
-const LONGEST_MS = 24 * 3600_000;
+const RENEW_AT_FRACTION = 0.8;
+const MAX_RENEW_MS = 24 * 3600_000;
 /** The wait after a failure. It is also the shortest wait, because by a clock that runs ahead a new token may have expired already. */
 const RETRY_MS = 10_000;
 
@@ -77,13 +77,13 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
     try {
       const { token, lifetimeMs } = await request(entry);
       Object.assign(entry, { token, isSettled: true, isFailing: false });
-      waitMs = Math.max(Math.min(lifetimeMs * USED, LONGEST_MS), RETRY_MS);
+      waitMs = Math.max(Math.min(lifetimeMs * RENEW_AT_FRACTION, MAX_RENEW_MS), RETRY_MS);
     } catch (error) {
       // network errors are reported once for all requests, as an outage
       const level = hasServerStatus(error) && !entry.isFailing ? "warn" : "debug";
-      log[level]({ pod: `${pod.metadata.namespace}/${pod.metadata.name}`, error: messageOf(error) }, "cannot get a token for a pod");
+      log[level]({ pod: `${pod.metadata.namespace}/${pod.metadata.name}`, error: errorMessage(error) }, "cannot get a token for a pod");
       entry.isFailing = hasServerStatus(error);
-      entry.isSettled ||= isRefusal(error);
+      entry.isSettled ||= isRejectedByServer(error);
     }
     if (!cache.has(key)) return;
     entry.renewAt = clock.now() + waitMs;
@@ -105,7 +105,7 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
   const tokensOf = (pod: Pod): CachedToken[] =>
     (pod.spec.volumes ?? [])
       .flatMap(({ projected }) => projected?.sources ?? [])
-      .flatMap(({ serviceAccountToken: wanted }) => (wanted ? cached(pod, wanted.audience || undefined, wanted.expirationSeconds ?? SECONDS) : []));
+      .flatMap(({ serviceAccountToken: wanted }) => (wanted ? cached(pod, wanted.audience || undefined, wanted.expirationSeconds ?? DEFAULT_EXPIRATION_SECONDS) : []));
 
   return {
     issue: (pod, audience, seconds) => cached(pod, audience, seconds).token,

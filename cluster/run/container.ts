@@ -5,11 +5,11 @@ import { portOf } from "../../kubelet/ports.js";
 import type { ContainerConfig, Mount, VolumeFile } from "../../programs/container.js";
 import type { RunContainer, RunFile, RunMount } from "./messages.js";
 
-export const runFiles = (files: readonly VolumeFile[]): RunFile[] =>
+export const toRunFiles = (files: readonly VolumeFile[]): RunFile[] =>
   files.map(({ path, mode, content }) => ({ path, mode, content: Buffer.from(content).toString("base64") }));
 
-function runMount({ path, subPath, source }: Mount): RunMount {
-  if (source.kind === "files") return { path, subPath, kind: "files", files: runFiles(source.files()) };
+function toRunMount({ path, subPath, source }: Mount): RunMount {
+  if (source.kind === "files") return { path, subPath, kind: "files", files: toRunFiles(source.files()) };
   if (source.kind === "folder") return { path, subPath, kind: "folder", folder: source.folder };
   return source.kind === "file" ? { path, kind: "file", content: source.content() } : { path, kind: "image" };
 }
@@ -23,13 +23,13 @@ function namedPorts(container: Container): number[] {
   return [...new Set([...listed, ...asked, ...probes.map((probe) => probe?.grpc?.port)])].filter((port) => port !== undefined);
 }
 
-export const runContainer = (pod: Pod, container: Container, { command = [], args = [], env, hostname, address, mounts }: ContainerConfig): RunContainer => ({
+export const toRunContainer = (pod: Pod, container: Container, { command = [], args = [], env, hostname, address, mounts }: ContainerConfig): RunContainer => ({
   pod: pod.metadata.name ?? "",
   command,
   args,
   env: Object.fromEntries(env),
   hostname,
   address,
-  mounts: mounts.map(runMount),
+  mounts: mounts.map(toRunMount),
   ports: namedPorts(container),
 });

@@ -1,63 +1,63 @@
 /** The routes of `mockube run`, by which a process of the user stands for a container of a workload. The cluster never connects to the user's machine. */
 import { isNotFound } from "../../client/index.js";
 import { quote } from "../../apimachinery/field.js";
-import { type As, PODS, type Pod, SERVICES } from "../../controllers/runtime/api.js";
+import { type WithObjectMeta, PODS, type Pod, SERVICES } from "../../controllers/runtime/api.js";
 import { matchesLabelSelector } from "../../kinds/labels.js";
 import type { DeploymentSpec } from "../../kinds/schema/api/apps.v1.js";
 import type { Service } from "../../kinds/schema/api/core.v1.js";
-import { badRequest, custom, notFound } from "../../server/errors.js";
-import { type ControlRoutes, required, Takeover } from "../../server/http/control.js";
-import type { Calls } from "../calls/index.js";
+import { badRequest, customError, notFound } from "../../server/errors.js";
+import { type ControlRoutes, requiredParameter, ConnectionHijack } from "../../server/http/control.js";
+import type { ClusterMethods } from "../calls/index.js";
 import type { ControlPlane } from "../controlplane.js";
 import { splice } from "./messages.js";
-import { followPorts } from "./ports.js";
+import { watchClusterPorts } from "./ports.js";
 import { RunSession } from "./session.js";
 
 const WORKLOADS = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
 /** The container that kubectl would choose. Source: kubectl pkg/cmd/util/podcmd FindOrDefaultContainerByName. */
-function containerIn({ metadata, spec }: DeploymentSpec["template"], wanted: string | null, workload: string): string {
+function findOrDefaultContainer({ metadata, spec }: DeploymentSpec["template"], wanted: string | null, workload: string): string {
   const names = spec?.containers.map(({ name }) => name) ?? [];
   if (wanted && !names.includes(wanted)) throw badRequest(`container ${wanted} not found in ${workload}, which has: ${names.join(", ")}`);
   return wanted || (names.find((name) => name === metadata?.annotations?.[DEFAULT_CONTAINER]) ?? names[0]);
 }
 
-export function runRoutes({ pods, informers, client }: ControlPlane, get: Calls["get"]): ControlRoutes {
+export function runRoutes({ pods, informers, client }: ControlPlane, get: ClusterMethods["get"]): ControlRoutes {
   const sessions = new Map<string, RunSession>();
 
   const targetPorts = ({ metadata }: Pod): number[] =>
     informers
-      .informer<As<Service>>(SERVICES)
+      .informer<WithObjectMeta<Service>>(SERVICES)
       .list(metadata.namespace)
       .filter(({ spec }) => spec?.selector && matchesLabelSelector({ matchLabels: spec.selector }, metadata.labels))
       .flatMap(({ spec }) => spec?.ports ?? [])
       .flatMap(({ targetPort }) => (typeof targetPort === "number" ? [targetPort] : []));
 
-  function sessionIn(query: URLSearchParams): RunSession {
-    const session = sessions.get(required(query, "run"));
-    if (!session) throw notFound({ group: "mockube.dev", resource: "runs" }, required(query, "run"));
+  function requireSession(query: URLSearchParams): RunSession {
+    const session = sessions.get(requiredParameter(query, "run"));
+    if (!session) throw notFound({ group: "mockube.dev", resource: "runs" }, requiredParameter(query, "run"));
     return session;
   }
 
   return {
     async "POST run"(query) {
       if (!pods) throw badRequest("this cluster has no kubelets, so no pod can run");
-      const word = required(query, "workload");
+      const word = requiredParameter(query, "workload");
       const workload = await get(word, { namespace: query.get("namespace") || undefined });
       if (!WORKLOADS.includes(workload.kind) || workload.apiVersion !== "apps/v1")
         throw badRequest(`${word} is a ${workload.kind}: name a Deployment, a StatefulSet, a DaemonSet or a ReplicaSet`);
       const { namespace = "", name } = workload.metadata;
       const { selector, template } = workload.spec as DeploymentSpec;
-      const container = containerIn(template, query.get("container"), word);
+      const container = findOrDefaultContainer(template, query.get("container"), word);
       const id = [namespace, workload.kind, name, container].join("/");
-      if (sessions.has(id)) throw custom(409, "Conflict", `another mockube run stands for container ${quote(container)} of ${word} already`);
+      if (sessions.has(id)) throw customError(409, "Conflict", `another mockube run stands for container ${quote(container)} of ${word} already`);
       const isMeant = ({ metadata }: Pod): boolean => metadata.namespace === namespace && matchesLabelSelector(selector, metadata.labels);
 
-      return new Takeover((connection) => {
+      return new ConnectionHijack((connection) => {
         if (sessions.has(id)) return void connection.destroy();
         const stop = pods.standIn((pod, spec) => (spec.name === container && isMeant(pod) ? session.standIn(pod, spec) : undefined));
-        const ports = query.get("network") === "pod" ? followPorts(informers) : undefined;
+        const ports = query.get("network") === "pod" ? watchClusterPorts(informers) : undefined;
         const onEnd = (): void => {
           stop();
           ports?.stop();
@@ -75,17 +75,17 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Calls[
     },
 
     "POST run/accept"(query) {
-      const take = sessionIn(query).accepted(Number(required(query, "connection")));
+      const take = requireSession(query).accepted(Number(requiredParameter(query, "connection")));
       if (!take) throw badRequest("no client waits for this connection");
-      return new Takeover(take);
+      return new ConnectionHijack(take);
     },
 
     async "POST run/connect"(query) {
-      const [address, port] = [required(query, "address"), Number(required(query, "port"))];
-      const { network } = sessionIn(query);
+      const [address, port] = [requiredParameter(query, "address"), Number(requiredParameter(query, "port"))];
+      const { network } = requireSession(query);
       const inner = await network?.connect(address, port).catch(() => undefined);
-      if (!inner) throw custom(502, "BadGateway", `no program answers at ${address}:${port}`);
-      return new Takeover((connection) => splice(connection, inner));
+      if (!inner) throw customError(502, "BadGateway", `no program answers at ${address}:${port}`);
+      return new ConnectionHijack((connection) => splice(connection, inner));
     },
   };
 }

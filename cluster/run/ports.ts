@@ -1,6 +1,6 @@
 /** The ports of all Services and their endpoints. A process with its pod's network can connect only to ports on which `mockube run` listens. */
 import type { Informers, ResourceRef } from "../../client/index.js";
-import { type As, ENDPOINT_SLICES, type KubeObject, SERVICES } from "../../controllers/runtime/api.js";
+import { type WithObjectMeta, ENDPOINT_SLICES, type KubeObject, SERVICES } from "../../controllers/runtime/api.js";
 import type { Service } from "../../kinds/schema/api/core.v1.js";
 import type { EndpointSlice } from "../../kinds/schema/api/discovery.v1.js";
 
@@ -13,7 +13,7 @@ export interface ClusterPorts {
 type Ports = readonly { readonly port?: number }[] | null | undefined;
 
 /** Follows the changes, because the ports are asked for with each DNS question of the process. */
-export function followPorts(informers: Informers): ClusterPorts {
+export function watchClusterPorts(informers: Informers): ClusterPorts {
   /** The ports of each object by its UID, and how often each port is among them. */
   const named = new Map<string, readonly number[]>();
   const uses = new Map<number, number>();
@@ -39,7 +39,7 @@ export function followPorts(informers: Informers): ClusterPorts {
     return informers.informer<T>(resource).handle({ add: changed, update: changed, delete: (object) => set(object, []) });
   }
 
-  const stops = [follow<As<Service>>(SERVICES, ({ spec }) => spec?.ports), follow<As<EndpointSlice>>(ENDPOINT_SLICES, ({ ports }) => ports)];
+  const stops = [follow<WithObjectMeta<Service>>(SERVICES, ({ spec }) => spec?.ports), follow<WithObjectMeta<EndpointSlice>>(ENDPOINT_SLICES, ({ ports }) => ports)];
   return {
     list() {
       sorted ??= [...uses.keys()].sort((a, b) => a - b);

@@ -8,7 +8,7 @@ import type { Pod } from "../../controllers/runtime/api.js";
 import type { Container } from "../../kinds/schema/api/core.v1.js";
 import type { ContainerConfig, StandIn } from "../../programs/container.js";
 import type { NetworkStack, Process } from "../../programs/program.js";
-import { runContainer, runFiles } from "./container.js";
+import { toRunContainer, toRunFiles } from "./container.js";
 import { exchangeMessages, type FromProcess, type RunContainer, splice, type ToProcess } from "./messages.js";
 
 export interface SessionOptions {
@@ -33,7 +33,7 @@ interface RunMember {
 interface ProcessOwner {
   readonly member: RunMember;
   readonly start: number;
-  readonly told: RunContainer;
+  readonly description: RunContainer;
   /** The files of each mount as they were last sent. */
   readonly sent: unknown[];
   /** Its process stops for a pod of a newer template; its own container goes on. */
@@ -41,20 +41,20 @@ interface ProcessOwner {
 }
 
 /** How often (real time) changes of files and ports are looked for. */
-const LOOK_MS = 1000;
-const KILLED = 128 + 9;
+const POLL_INTERVAL_MS = 1000;
+const SIGKILL_EXIT_CODE = 128 + 9;
 
-const filesOf = ({ mounts }: ContainerConfig) => mounts.map(({ source }) => (source.kind === "files" ? source.files() : undefined));
+const mountedFiles = ({ mounts }: ContainerConfig) => mounts.map(({ source }) => (source.kind === "files" ? source.files() : undefined));
 
-const templateOf = ({ pod }: RunMember): string | undefined => pod.metadata.labels?.["pod-template-hash"] ?? pod.metadata.labels?.["controller-revision-hash"];
-const madeAt = ({ pod }: RunMember): number => Date.parse(pod.metadata.creationTimestamp ?? "");
+const templateHash = ({ pod }: RunMember): string | undefined => pod.metadata.labels?.["pod-template-hash"] ?? pod.metadata.labels?.["controller-revision-hash"];
+const createdAt = ({ pod }: RunMember): number => Date.parse(pod.metadata.creationTimestamp ?? "");
 
 export class RunSession {
   private readonly send: (message: ToProcess) => void;
   private readonly members = new Set<RunMember>();
   /** Clients that wait for the process to accept them. */
-  private readonly knocking = new Map<number, (tunnel: Duplex | undefined) => void>();
-  private readonly timer = setInterval(() => this.look(), LOOK_MS).unref();
+  private readonly pendingConnections = new Map<number, (tunnel: Duplex | undefined) => void>();
+  private readonly timer = setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
   private owner: ProcessOwner | undefined;
   private last = 0;
   private sentPorts: readonly number[] | undefined;
@@ -64,8 +64,8 @@ export class RunSession {
     connection: Duplex,
     private readonly options: SessionOptions,
   ) {
-    this.send = exchangeMessages<FromProcess, ToProcess>(connection, (message) => this.hear(message));
-    connection.on("close", () => this.end(KILLED));
+    this.send = exchangeMessages<FromProcess, ToProcess>(connection, (message) => this.handleMessage(message));
+    connection.on("close", () => this.end(SIGKILL_EXIT_CODE));
     this.send({ type: "hello", run: options.id });
   }
 
@@ -85,7 +85,7 @@ export class RunSession {
       const member: RunMember = { pod, container, config, process, end };
       const isOwner = (): boolean => this.owner?.member === member;
       process.on("TERM", () => (isOwner() && !this.owner?.isReplaced ? this.signal("SIGTERM") : end(0)));
-      const stopRelay = process.machine.network.relay((port, isLocal) => this.knock(member, port, isLocal));
+      const stopRelay = process.machine.network.relay((port, isLocal) => this.requestTunnel(member, port, isLocal));
       this.members.add(member);
       this.replaceOwner(member);
       this.chooseOwner();
@@ -106,23 +106,23 @@ export class RunSession {
 
   /** Returns the function that takes the tunnel for a waiting client; undefined if there is no such client. */
   accepted(id: number): ((tunnel: Duplex) => void) | undefined {
-    const waiting = this.knocking.get(id);
-    this.knocking.delete(id);
+    const waiting = this.pendingConnections.get(id);
+    this.pendingConnections.delete(id);
     return waiting;
   }
 
   private chooseOwner(): void {
-    const newest = [...this.members].sort((a, b) => madeAt(a) - madeAt(b)).at(-1);
+    const newest = [...this.members].sort((a, b) => createdAt(a) - createdAt(b)).at(-1);
     if (this.owner || this.isOver || !newest) return;
-    const told = runContainer(newest.pod, newest.container, newest.config);
-    this.owner = { member: newest, start: ++this.last, told, sent: filesOf(newest.config) };
-    this.tellPorts();
-    this.send({ type: "start", start: this.owner.start, container: told });
+    const description = toRunContainer(newest.pod, newest.container, newest.config);
+    this.owner = { member: newest, start: ++this.last, description, sent: mountedFiles(newest.config) };
+    this.sendPorts();
+    this.send({ type: "start", start: this.owner.start, container: description });
   }
 
   private replaceOwner(member: RunMember): void {
     const { owner } = this;
-    if (!owner || owner.isReplaced || templateOf(member) === templateOf(owner.member) || madeAt(member) < madeAt(owner.member)) return;
+    if (!owner || owner.isReplaced || templateHash(member) === templateHash(owner.member) || createdAt(member) < createdAt(owner.member)) return;
     owner.isReplaced = true;
     this.signal("SIGTERM");
     const { terminationGracePeriodSeconds: seconds = 30 } = owner.member.pod.spec;
@@ -133,20 +133,20 @@ export class RunSession {
     if (this.owner) this.send({ type: "signal", start: this.owner.start, signal });
   }
 
-  private async knock(member: RunMember, port: number, isLocal: boolean): Promise<((connection: Duplex) => void) | undefined> {
+  private async requestTunnel(member: RunMember, port: number, isLocal: boolean): Promise<((connection: Duplex) => void) | undefined> {
     const { owner } = this;
-    if (!owner || (owner.isReplaced && templateOf(member) !== templateOf(owner.member))) return undefined;
+    if (!owner || (owner.isReplaced && templateHash(member) !== templateHash(owner.member))) return undefined;
     const id = ++this.last;
-    this.send({ type: "connect", id, port, isLocal, isNamed: owner.told.ports.includes(port) || this.options.targetPorts(owner.member.pod).includes(port) });
-    const tunnel = await new Promise<Duplex | undefined>((resolve) => this.knocking.set(id, resolve));
+    this.send({ type: "connect", id, port, isLocal, isNamed: owner.description.ports.includes(port) || this.options.targetPorts(owner.member.pod).includes(port) });
+    const tunnel = await new Promise<Duplex | undefined>((resolve) => this.pendingConnections.set(id, resolve));
     return tunnel && ((connection) => splice(connection, tunnel));
   }
 
-  private hear(message: FromProcess): void {
+  private handleMessage(message: FromProcess): void {
     const { owner } = this;
     if (message.type === "refused") {
-      this.knocking.get(message.id)?.(undefined);
-      this.knocking.delete(message.id);
+      this.pendingConnections.get(message.id)?.(undefined);
+      this.pendingConnections.delete(message.id);
     } else if (message.type === "ask") void this.answer(message.id, Buffer.from(message.message, "base64"));
     else if (owner?.start !== message.start) return;
     else if (message.type === "output") owner.member.process[message.stream].write(Buffer.from(message.bytes, "base64")).catch(() => {});
@@ -166,22 +166,22 @@ export class RunSession {
   private async answer(id: number, question: Buffer): Promise<void> {
     const answer = await this.network?.ask(question).catch(() => undefined);
     // the process connects as soon as it knows the address
-    this.tellPorts();
+    this.sendPorts();
     this.send({ type: "answer", id, message: answer && Buffer.from(answer).toString("base64") });
   }
 
-  private tellPorts(): void {
+  private sendPorts(): void {
     const ports = this.options.clusterPorts?.();
     if (ports && ports !== this.sentPorts) this.send({ type: "ports", ports });
     this.sentPorts = ports;
   }
 
-  private look(): void {
+  private poll(): void {
     const { owner } = this;
     if (!owner) return;
-    this.tellPorts();
-    for (const [mount, files] of filesOf(owner.member.config).entries()) {
-      if (files && files !== owner.sent[mount]) this.send({ type: "files", mount, files: runFiles(files) });
+    this.sendPorts();
+    for (const [mount, files] of mountedFiles(owner.member.config).entries()) {
+      if (files && files !== owner.sent[mount]) this.send({ type: "files", mount, files: toRunFiles(files) });
       owner.sent[mount] = files;
     }
   }
@@ -192,7 +192,7 @@ export class RunSession {
     this.isOver = true;
     clearInterval(this.timer);
     this.options.onEnd();
-    for (const refuse of this.knocking.values()) refuse(undefined);
+    for (const refuse of this.pendingConnections.values()) refuse(undefined);
     for (const member of this.members) member.end(member === this.owner?.member ? code : 0);
     this.owner = undefined;
   }

@@ -1,5 +1,5 @@
 /** `import { clusterPerTest } from "mockube/mocha"`: each test gets its own cluster. */
-import { type ClusterPerTest, perTest } from "./pertest.js";
+import { type ClusterPerTest, createClusterPerTest } from "./pertest.js";
 import { explainFailure, type TestFailure } from "./trouble.js";
 
 interface MochaContext {
@@ -22,7 +22,7 @@ function hook(names: readonly string[], run: Parameters<MochaHook>[0]): void {
  * `const cluster = clusterPerTest({ from: "manifests" })`, at the top of a `describe`: always the cluster of the current test. Outside of a `describe`, Mocha's
  * hooks apply to the tests of all files.
  */
-export const clusterPerTest: ClusterPerTest = perTest<MochaContext["currentTest"]>({
+export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext["currentTest"]>({
   before: (run) =>
     hook(["before", "suiteSetup"], function () {
       this.timeout(START_MS);

@@ -1,15 +1,15 @@
 import { isDeepStrictEqual } from "node:util";
 
 /** The clusters that tests get copies of: one for all tests with the same options. */
-export interface Origins<Options, C> {
-  like(options: Options): Promise<C>;
+export interface BaseClusterCache<Options, C> {
+  getOrStart(options: Options): Promise<C>;
   stop(): Promise<void>;
 }
 
-export function createOrigins<Options, C extends { stop(): Promise<void> }>(start: (options: Options) => Promise<C>): Origins<Options, C> {
+export function createBaseClusterCache<Options, C extends { stop(): Promise<void> }>(start: (options: Options) => Promise<C>): BaseClusterCache<Options, C> {
   const started: { readonly options: Options; readonly cluster: Promise<C> }[] = [];
   return {
-    like(options) {
+    getOrStart(options) {
       const found = started.find((one) => isDeepStrictEqual(one.options, options));
       if (found) return found.cluster;
       const cluster = start(options);

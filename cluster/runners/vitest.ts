@@ -1,11 +1,11 @@
 /** `import { test } from "mockube/vitest"`: each test that takes `cluster` gets its own. */
 import { type Cluster, type ClusterOptions, startCluster, startClusterInThread, type ThreadCluster } from "mockube";
 import { afterAll, beforeAll, type TestAPI, type TestContext, test as base } from "vitest";
-import { checkOptionsOf } from "../checkedoptions.js";
-import { removeLasting } from "../temporary/lasting.js";
-import { createLayers, type Suite, wantedBy } from "./before.js";
-import { leadAway, leadTo } from "./leading.js";
-import { createOrigins } from "./origins.js";
+import { validateOptionsStrictly } from "../checkedoptions.js";
+import { removeProcessTempFolder } from "../temporary/lasting.js";
+import { createHookLayers, type Suite, requestedFixture } from "./before.js";
+import { hideUserKubeconfig, pushKubeconfig } from "./leading.js";
+import { createBaseClusterCache } from "./origins.js";
 import { explainFailure } from "./trouble.js";
 
 interface ClusterFixtures {
@@ -18,15 +18,15 @@ interface ClusterFixtures {
 }
 
 // now, because hooks and top-level code run before the first test
-leadAway();
+hideUserKubeconfig();
 
 /** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
 const START_MS = 30_000;
 
 /** Shared by all test objects, because Vitest makes a worker's fixtures again for each `extend`. */
-const origins = { here: createOrigins(startCluster), inThread: createOrigins(startClusterInThread) };
+const origins = { here: createBaseClusterCache(startCluster), inThread: createBaseClusterCache(startClusterInThread) };
 
-const layers = createLayers({ cluster: origins.here, threadCluster: origins.inThread });
+const layers = createHookLayers({ cluster: origins.here, threadCluster: origins.inThread });
 
 interface WorkerFixtures extends ClusterFixtures {
   /** Stops the shared clusters with the worker. */
@@ -36,16 +36,16 @@ interface WorkerFixtures extends ClusterFixtures {
 }
 
 /** `name`: the name of the fixture. */
-async function lend<Name extends "cluster" | "threadCluster">(
+async function provideCluster<Name extends "cluster" | "threadCluster">(
   name: Name,
   options: object,
   task: TestContext["task"],
   use: (cluster: ClusterFixtures[Name]) => Promise<void>,
 ) {
-  checkOptionsOf("clusterOptions", options);
+  validateOptionsStrictly("clusterOptions", options);
   const origin = await layers.clusterFor(name, options, (task.suite ?? task.file) as Suite);
   const cluster = (await origin.fork()) as ClusterFixtures[Name];
-  const leave = leadTo(cluster.kubeconfigFile, task);
+  const leave = pushKubeconfig(cluster.kubeconfigFile, task);
   await use(cluster);
   leave();
   if (task.result?.state === "fail") await explainFailure(task.result.errors?.at(-1), cluster);
@@ -58,7 +58,7 @@ async function lend<Name extends "cluster" | "threadCluster">(
 type UntypedVitest = Record<"extend" | "beforeAll", (...given: any[]) => any>;
 
 /** The options in the argument of `extend`, if they are a value and not a function. */
-const optionsIn = ([fixtures, ...more]: readonly unknown[]): unknown =>
+const extractClusterOptions = ([fixtures, ...more]: readonly unknown[]): unknown =>
   fixtures === "clusterOptions" ? more.at(-1) : [(fixtures as Partial<ClusterFixtures>).clusterOptions].flat()[0];
 
 /**
@@ -68,9 +68,9 @@ const optionsIn = ([fixtures, ...more]: readonly unknown[]): unknown =>
 function withHooks(test: UntypedVitest, options: unknown): UntypedVitest {
   const { extend, beforeAll: others = beforeAll } = test;
   return Object.assign(test, {
-    extend: (...given: unknown[]) => withHooks(extend.apply(test, given), optionsIn(given) ?? options),
+    extend: (...given: unknown[]) => withHooks(extend.apply(test, given), extractClusterOptions(given) ?? options),
     beforeAll(hook: (...given: never[]) => unknown, timeoutMs?: number) {
-      const name = wantedBy(hook);
+      const name = requestedFixture(hook);
       if (!name) return Reflect.apply(others, test, [hook, timeoutMs]);
       const { before, after } = layers.hooksFor(name, hook as () => unknown);
       // Vitest 4 passes the suite after the fixtures. It reads from the function's text which fixtures a hook needs, and this one needs none
@@ -91,22 +91,22 @@ const extended = base.extend<WorkerFixtures>({
     async ({}, use) => {
       await use(origins);
       await Promise.all([origins.here.stop(), origins.inThread.stop()]);
-      removeLasting();
+      removeProcessTempFolder();
     },
     { scope: "worker" },
   ],
   clusterFile: [
     // biome-ignore lint/correctness/noEmptyPattern: see above
     async ({}, use) => {
-      const comeBack = leadAway();
+      const restoreKubeconfig = hideUserKubeconfig();
       await use(undefined);
-      comeBack();
+      restoreKubeconfig();
     },
     { scope: "file", auto: true },
   ],
   // `clusterOrigins` is listed, so that Vitest stops the shared clusters
-  cluster: ({ clusterOptions, clusterOrigins: _, task }, use) => lend("cluster", clusterOptions, task, use),
-  threadCluster: ({ clusterOptions, clusterOrigins: _, task }, use) => lend("threadCluster", clusterOptions, task, use),
+  cluster: ({ clusterOptions, clusterOrigins: _, task }, use) => provideCluster("cluster", clusterOptions, task, use),
+  threadCluster: ({ clusterOptions, clusterOrigins: _, task }, use) => provideCluster("threadCluster", clusterOptions, task, use),
 });
 
 export const test = withHooks(extended as unknown as UntypedVitest, {}) as unknown as TestAPI<ClusterFixtures>;

@@ -1,12 +1,12 @@
 import { type ManualClock, manualClock } from "../../controllers/runtime/clock.js";
 import { steadyClock } from "../../controllers/runtime/steady-clock.js";
 import type { Timer } from "../../controllers/runtime/types.js";
-import { createGuests, type Guests } from "./guests.js";
+import { createClientTracker, type ClientTracker } from "./guests.js";
 
 /** A clock that follows the machine's, and can leap ahead of it. */
 export interface SkippingClock extends ManualClock {
   /** The clients that may wait for something, or react to a change. */
-  readonly guests: Guests;
+  readonly guests: ClientTracker;
   /** Calls the listener when a timer is set that a client may wait for, and when a client's request begins or ends. */
   onChange(listener: () => void): void;
   stop(): void;
@@ -75,7 +75,7 @@ export function skippingClock(start: number): SkippingClock {
     get pending() {
       return timers.pending;
     },
-    guests: createGuests(() => changed()),
+    guests: createClientTracker(() => changed()),
     onChange(listener) {
       changed = listener;
     },

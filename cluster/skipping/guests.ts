@@ -2,28 +2,28 @@ import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 
 /** The clients outside the control plane, as the skipping clock sees them. */
-export interface Guests {
+export interface ClientTracker {
   /**
    * A request waits for its answer, or a client is connected to a container. A request whose answer has begun does not count, because a watch may stay open for
    * ever.
    */
-  readonly areAsking: boolean;
+  readonly hasPendingRequests: boolean;
   /** Clients are connected, and may react to changes. */
-  readonly areThere: boolean;
+  readonly hasConnections: boolean;
   /** The time of the last request, by the machine's clock. */
-  readonly lastAsked: number;
+  readonly lastRequestAt: number;
   /** Notes a call from within this process. */
-  ask(): void;
+  noteRequest(): void;
   /** Follows the connections of a server. Until it is `ready`, the cluster is still starting. */
-  at(server: Server, ready: () => boolean): void;
+  observe(server: Server, ready: () => boolean): void;
 }
 
 /** Streams into containers, where users and tests work in real time. */
-const INSIDE = /\/(exec|attach|portforward)\b/;
+const STREAMING_PATH = /\/(exec|attach|portforward)\b/;
 /** Requests that wait for the cluster's time to pass. */
-const PATIENT = /^\/mockube\/wait\b/;
+const WAIT_PATH = /^\/mockube\/wait\b/;
 /** Requests that programs repeat all the time, such as leader election and health checks. They do not show that a client waits. */
-const ROUTINE = /^\/(apis\/coordination\.k8s\.io\/|healthz|livez|readyz|metrics|mockube\/)/;
+const BACKGROUND_PATH = /^\/(apis\/coordination\.k8s\.io\/|healthz|livez|readyz|metrics|mockube\/)/;
 
 /**
  * A client that deletes a pod by name waits until it is gone. kubectl sends two more requests before it watches, and would wait for ever if a pod with the same
@@ -31,35 +31,35 @@ const ROUTINE = /^\/(apis\/coordination\.k8s\.io\/|healthz|livez|readyz|metrics|
  */
 const NAMED_POD = /\/pods\/[^/?]+(\?|$)/;
 const WATCH = /[?&]watch=(1|true)\b/;
-const LOOK_MS = 500;
+const POD_DELETE_HOLD_MS = 500;
 
 /** `onChange` is called with each request and each answer. */
-export function createGuests(onChange: () => void): Guests {
+export function createClientTracker(onChange: () => void): ClientTracker {
   const waiting = new Set<ServerResponse>();
   const inside = new Set<Socket>();
   /** Clients that have deleted a pod and do not watch yet, and how long time stands still for them. */
   const looking = new Map<Socket, number>();
   let isReady = (): boolean => true;
   let connections = 0;
-  let lastAsked = performance.now();
-  const ask = (): void => {
-    lastAsked = performance.now();
+  let lastRequestAt = performance.now();
+  const noteRequest = (): void => {
+    lastRequestAt = performance.now();
     onChange();
   };
   return {
-    get areAsking() {
+    get hasPendingRequests() {
       for (const response of waiting) if (response.headersSent) waiting.delete(response);
       for (const [socket, until] of looking) if (socket.destroyed || until < performance.now()) looking.delete(socket);
       return !isReady() || waiting.size + inside.size + looking.size > 0;
     },
-    get areThere() {
+    get hasConnections() {
       return connections > 0;
     },
-    get lastAsked() {
-      return lastAsked;
+    get lastRequestAt() {
+      return lastRequestAt;
     },
-    ask,
-    at(server, ready) {
+    noteRequest,
+    observe(server, ready) {
       isReady = ready;
       server.on("connection", (socket) => {
         connections++;
@@ -67,18 +67,18 @@ export function createGuests(onChange: () => void): Guests {
       });
       // before the server's own listener, which may answer at once
       server.prependListener("request", ({ method, url = "", socket }: IncomingMessage, response: ServerResponse) => {
-        if (method === "DELETE" && NAMED_POD.test(url)) looking.set(socket, performance.now() + LOOK_MS);
+        if (method === "DELETE" && NAMED_POD.test(url)) looking.set(socket, performance.now() + POD_DELETE_HOLD_MS);
         else if (WATCH.test(url)) looking.delete(socket);
-        if (!PATIENT.test(url)) waiting.add(response);
+        if (!WAIT_PATH.test(url)) waiting.add(response);
         response.once("close", () => {
           waiting.delete(response);
           onChange();
         });
-        if (!ROUTINE.test(url)) ask();
+        if (!BACKGROUND_PATH.test(url)) noteRequest();
       });
       server.prependListener("upgrade", ({ url = "" }: IncomingMessage, socket: Socket) => {
-        ask();
-        if (!INSIDE.test(url)) return;
+        noteRequest();
+        if (!STREAMING_PATH.test(url)) return;
         inside.add(socket);
         socket.once("close", () => {
           inside.delete(socket);

@@ -1,13 +1,13 @@
 /** Moves the cluster's time on by itself. docs/testing.md describes it for users. */
-import type { Activity } from "../../controllers/runtime/types.js";
+import type { ActivityTracker } from "../../controllers/runtime/types.js";
 import type { Store } from "../../storage/index.js";
-import { followChanges } from "../changes.js";
+import { watchRelevantChanges } from "../changes.js";
 import type { SkippingClock } from "./clock.js";
-import { type Moment, pauseBefore } from "./pause.js";
+import { type SkipState, delayBeforeSkip } from "./pause.js";
 
 interface SkippingOptions {
   readonly clock: SkippingClock;
-  readonly activity: Pick<Activity, "idle">;
+  readonly activity: Pick<ActivityTracker, "idle">;
   readonly store: Pick<Store, "watch" | "revision">;
   /** Saves the new time before anything happens at it. */
   readonly keep?: (now: number) => Promise<void>;
@@ -16,7 +16,7 @@ interface SkippingOptions {
 }
 
 /** How long in real time the work of a due timer may take before the next timer runs: a webhook may be slow, and other timers wait. */
-const REST_MS = 100;
+const TIMER_WORK_TIMEOUT_MS = 100;
 
 /** Moves the clock to the next timer that matters, whenever the cluster is idle. */
 export function startSkipping({ clock, activity, store, keep, onError }: SkippingOptions): { stop(): Promise<void> } {
@@ -28,7 +28,7 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
   let leaps = 0;
   let wake = (): void => {};
   const { guests } = clock;
-  const watcher = followChanges(store, () => {
+  const watcher = watchRelevantChanges(store, () => {
     lastChange = performance.now();
   });
   clock.onChange(() => wake());
@@ -44,15 +44,15 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
     });
   const rest = async (): Promise<void> => {
     let limit: NodeJS.Timeout | undefined;
-    await Promise.race([activity.idle(), new Promise((resolve) => (limit = setTimeout(resolve, REST_MS)))]);
+    await Promise.race([activity.idle(), new Promise((resolve) => (limit = setTimeout(resolve, TIMER_WORK_TIMEOUT_MS)))]);
     clearTimeout(limit);
   };
-  const moment = (): Moment => ({
+  const moment = (): SkipState => ({
     now: performance.now(),
     dueIn: (clock.wanted() ?? Number.POSITIVE_INFINITY) - clock.now(),
-    isAsked: guests.areAsking,
-    isWatched: guests.areThere,
-    lastAsked: guests.lastAsked,
+    isAsked: guests.hasPendingRequests,
+    isWatched: guests.hasConnections,
+    lastAsked: guests.lastRequestAt,
     lastChange,
     lastLeap,
     leaps,
@@ -61,7 +61,7 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
     for (;;) {
       await activity.idle();
       if (stopped) return;
-      const pause = pauseBefore(moment());
+      const pause = delayBeforeSkip(moment());
       if (pause > 0) {
         await sleep(pause);
         continue;
@@ -70,7 +70,7 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
       kept = keep?.(to).catch(onError);
       await kept;
       if (stopped) return;
-      leaps = guests.lastAsked > lastLeap ? 1 : leaps + 1;
+      leaps = guests.lastRequestAt > lastLeap ? 1 : leaps + 1;
       lastLeap = performance.now();
       await clock.leap(to, rest);
     }

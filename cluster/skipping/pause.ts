@@ -1,5 +1,5 @@
 /** The state when the control plane is idle. Times are those of `performance.now()`. */
-export interface Moment {
+export interface SkipState {
   readonly now: number;
   /** The time until the next timer that a client may wait for; infinite if there is none. */
   readonly dueIn: number;
@@ -17,20 +17,20 @@ export interface Moment {
 /** How long a watching client has to react to a change before time skips. */
 export const REACTION_MS = 20;
 /** After this time without a request, time skips more and more slowly. */
-const ATTENTION_MS = 1000;
+const SLOWDOWN_AFTER_MS = 1000;
 /** The length of each pause then, as a share of the time since the last request: this slows down endless processes such as a crashing container. */
-const SLOWER = 1 / 8;
+const SLOWDOWN_RATIO = 1 / 8;
 /** The number of leaps without a pause if no client is connected. */
 const FREE_LEAPS = 100;
 
 /** How long to wait before time may skip, in milliseconds; 0: now. */
-export function pauseBefore({ now, dueIn, isAsked, isWatched, lastAsked, lastChange, lastLeap, leaps }: Moment): number {
+export function delayBeforeSkip({ now, dueIn, isAsked, isWatched, lastAsked, lastChange, lastLeap, leaps }: SkipState): number {
   if (dueIn === Number.POSITIVE_INFINITY) return dueIn;
   // the timer is due at once anyway
   if (dueIn <= 1) return 2;
   if (isAsked) return REACTION_MS;
   const reaction = isWatched || leaps > FREE_LEAPS ? lastChange + REACTION_MS - now : 0;
   const unasked = now - lastAsked;
-  const slower = unasked > ATTENTION_MS ? lastLeap + unasked * SLOWER - now : 0;
+  const slower = unasked > SLOWDOWN_AFTER_MS ? lastLeap + unasked * SLOWDOWN_RATIO - now : 0;
   return Math.max(reaction, slower, 0);
 }

@@ -6,9 +6,9 @@ import { serveDefinitions } from "../../server/definitions.js";
 import { bareError } from "../../server/errors.js";
 import { type OpenedStore, openStore, type Store } from "../../storage/index.js";
 import type { ControlPlane } from "../controlplane.js";
-import { syncFolder, writeWhole } from "../files.js";
-import { copyParts } from "../fork/folder.js";
-import type { SnapshotSummary, Shelf } from "./index.js";
+import { syncFolder, writeFileAtomic } from "../files.js";
+import { copyPodData } from "../fork/folder.js";
+import type { SnapshotSummary, SnapshotRepository } from "./index.js";
 
 /** The snapshots of a cluster on disk. */
 export interface SnapshotsFolder {
@@ -23,7 +23,7 @@ const PARTIAL = ".partial-";
  * Snapshots in the state folder. Each has its own folder with `store.db`, the pods' files and `snapshot.json`. The folder gets its final name when it is
  * complete, and loses it before it is deleted, so there is never an incomplete snapshot. Earlier versions of mockube ignore these folders.
  */
-export function createDiskSnapshots(plane: ControlPlane, { folder, store }: SnapshotsFolder): Shelf {
+export function createDiskSnapshots(plane: ControlPlane, { folder, store }: SnapshotsFolder): SnapshotRepository {
   const at = ({ name }: Pick<SnapshotSummary, "name">): string => path.join(folder, name);
   const names = async (): Promise<string[]> =>
     readdir(folder).catch((error: NodeJS.ErrnoException) => {
@@ -53,44 +53,44 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
       const found = await Promise.all((await names()).filter((name) => !name.startsWith(".")).map(read));
       return found.flatMap((one) => one ?? []);
     },
-    async put(told) {
+    async put(summary) {
       const part = partial();
       try {
         // copied in one turn of the event loop, so that both parts show the same moment
         store.copyTo(path.join(part, "store.db"));
-        copyParts(plane.folder, part);
-        const { revision, created } = told;
-        await writeWhole(path.join(part, "snapshot.json"), `${JSON.stringify({ revision, created })}\n`);
+        copyPodData(plane.folder, part);
+        const { revision, created } = summary;
+        await writeFileAtomic(path.join(part, "snapshot.json"), `${JSON.stringify({ revision, created })}\n`);
         const copy = await open(path.join(part, "store.db"));
         await copy.sync().finally(() => copy.close());
-        await rename(part, at(told));
+        await rename(part, at(summary));
         await syncFolder(folder);
       } catch (error) {
         await rm(part, { recursive: true, force: true });
         throw error;
       }
     },
-    async open(told) {
-      const file = openStore({ file: path.join(at(told), "store.db") });
+    async open(summary) {
+      const file = openStore({ file: path.join(at(summary), "store.db") });
       try {
         // a missing or truncated file opens as an empty store, and restoring that would delete every object
-        if (file.count("") === 0) throw bareError(`the snapshot in ${at(told)} is damaged: its store.db is missing or empty`);
+        if (file.count("") === 0) throw bareError(`the snapshot in ${at(summary)} is damaged: its store.db is missing or empty`);
         const kept = file.fork();
-        return { revision: told.revision, store: kept, folder: at(told), kinds: kindsIn(kept), end: () => kept.close() };
+        return { revision: summary.revision, store: kept, folder: at(summary), kinds: readStoredKinds(kept), end: () => kept.close() };
       } finally {
         await file.close();
       }
     },
-    async remove(told) {
+    async remove(summary) {
       const part = partial();
-      await rename(at(told), path.join(part, told.name));
+      await rename(at(summary), path.join(part, summary.name));
       await rm(part, { recursive: true });
     },
   };
 }
 
 /** The kinds in a snapshot. Objects are read as they were written, so no conversion is needed. */
-export function kindsIn(store: Store) {
+export function readStoredKinds(store: Store) {
   const kinds = new KindCatalogue();
   serveDefinitions(store, kinds, () => () => Promise.reject(new Error("a snapshot converts nothing"))).stop();
   return kinds.stored;

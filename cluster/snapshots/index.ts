@@ -3,7 +3,7 @@ import { isDNS1123Label } from "../../apimachinery/names.js";
 import { alreadyExists, badRequest, notFound } from "../../server/errors.js";
 import type { ControlPlane } from "../controlplane.js";
 import type { SnapshotContent } from "../fork/snapshot.js";
-import { createTurns } from "../../client/turns.js";
+import { createLimiter } from "../../client/turns.js";
 import { createDiskSnapshots } from "./disk.js";
 import { createMemorySnapshots } from "./memory.js";
 import { restore } from "./restore.js";
@@ -17,13 +17,13 @@ export interface SnapshotSummary {
 }
 
 /** The place where snapshots are kept. Calls run one after the other. */
-export interface Shelf {
+export interface SnapshotRepository {
   list(): Promise<readonly SnapshotSummary[]>;
   /** Saves a snapshot completely or not at all. */
-  put(told: SnapshotSummary): Promise<void>;
+  put(summary: SnapshotSummary): Promise<void>;
   /** Opens a snapshot for `restore`. Ending it does not delete the snapshot. */
-  open(told: SnapshotSummary): Promise<SnapshotContent>;
-  remove(told: SnapshotSummary): Promise<void>;
+  open(summary: SnapshotSummary): Promise<SnapshotContent>;
+  remove(summary: SnapshotSummary): Promise<void>;
 }
 
 /** Errors: ApiErrors. */
@@ -38,43 +38,43 @@ export interface Snapshots {
 const SNAPSHOTS = { group: "mockube.dev", resource: "snapshots" };
 
 /** The snapshots of a cluster with a state folder stay after it has stopped. */
-export function snapshotsOf(plane: ControlPlane): Snapshots {
-  const shelf = plane.snapshots === undefined ? createMemorySnapshots(plane) : createDiskSnapshots(plane, plane.snapshots);
-  const inTurn = createTurns();
-  const find = async (name: string): Promise<SnapshotSummary | undefined> => (await shelf.list()).find((one) => one.name === name);
+export function createSnapshots(plane: ControlPlane): Snapshots {
+  const repository = plane.snapshots === undefined ? createMemorySnapshots(plane) : createDiskSnapshots(plane, plane.snapshots);
+  const inTurn = createLimiter();
+  const find = async (name: string): Promise<SnapshotSummary | undefined> => (await repository.list()).find((one) => one.name === name);
   const found = async (name: string): Promise<SnapshotSummary> => {
-    const told = await find(name);
-    if (!told) throw notFound(SNAPSHOTS, name);
-    return told;
+    const summary = await find(name);
+    if (!summary) throw notFound(SNAPSHOTS, name);
+    return summary;
   };
   return {
-    list: () => inTurn(async () => [...(await shelf.list())].sort((a, b) => Date.parse(a.created) - Date.parse(b.created))),
+    list: () => inTurn(async () => [...(await repository.list())].sort((a, b) => Date.parse(a.created) - Date.parse(b.created))),
     save: (name) =>
       inTurn(async () => {
         const [fault] = isDNS1123Label(name);
         if (fault !== undefined) throw badRequest(`a snapshot cannot be called ${JSON.stringify(name)}: ${fault}`);
         if (await find(name)) throw alreadyExists(SNAPSHOTS, name);
-        while (plane.swapping) await plane.swapping;
-        const told = { name, revision: plane.store.revision, created: new Date().toISOString() };
-        await shelf.put(told);
-        return told;
+        while (plane.pendingRestore) await plane.pendingRestore;
+        const summary = { name, revision: plane.store.revision, created: new Date().toISOString() };
+        await repository.put(summary);
+        return summary;
       }),
     restore: (name) =>
       inTurn(async () => {
-        const told = await found(name);
-        const kept = await shelf.open(told);
+        const summary = await found(name);
+        const kept = await repository.open(summary);
         try {
           await restore(plane, kept);
         } finally {
           await kept.end();
         }
-        return told;
+        return summary;
       }),
     remove: (name) =>
       inTurn(async () => {
-        const told = await found(name);
-        await shelf.remove(told);
-        return told;
+        const summary = await found(name);
+        await repository.remove(summary);
+        return summary;
       }),
   };
 }

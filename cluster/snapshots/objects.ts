@@ -1,7 +1,7 @@
 /** Makes the objects of one store equal to those of another. */
 import { type Kind, storagePrefix } from "../../kinds/kind.js";
 import { encodeAt, readWrittenObject, sameContent } from "../../server/pipeline/objects.js";
-import type { Encoded, KeyValue, Store, StoreView, WriteDecision } from "../../storage/index.js";
+import type { EncodedValue, KeyValue, Store, StoreView, WriteDecision } from "../../storage/index.js";
 
 /** A store, and the kinds of the objects in it. */
 export interface StoredObjects {
@@ -15,13 +15,13 @@ interface SnapshotEntry {
 }
 
 /** All objects by their keys. */
-const objectsIn = ({ store, kinds }: StoredObjects): Map<string, SnapshotEntry> =>
+const entriesByKey = ({ store, kinds }: StoredObjects): Map<string, SnapshotEntry> =>
   new Map(kinds.flatMap((kind) => store.list(storagePrefix(kind)).entries.map((entry) => [entry.key, { entry, kind }] as const)));
 
 /** Encodes the object with its new revision. A custom object gets a copy of its schema, so that the current definition decides how it is read. */
 const reencode =
   ({ entry, kind }: SnapshotEntry) =>
-  (revision: number): Encoded =>
+  (revision: number): EncodedValue =>
     encodeAt(readWrittenObject(entry, kind), revision, kind.schema.builtIn ? kind.schema : { ...kind.schema });
 
 const isSame = (a: SnapshotEntry, b: SnapshotEntry): boolean =>
@@ -29,7 +29,7 @@ const isSame = (a: SnapshotEntry, b: SnapshotEntry): boolean =>
 
 /** The changes that turn `current` into `wanted`, by key. */
 export function diffObjects(current: StoredObjects, wanted: StoredObjects): Map<string, WriteDecision> {
-  const [now, then] = [objectsIn(current), objectsIn(wanted)];
+  const [now, then] = [entriesByKey(current), entriesByKey(wanted)];
   const changes = new Map<string, WriteDecision>();
   for (const [key, found] of then) {
     const existing = now.get(key);
@@ -45,7 +45,7 @@ export async function commitAll(store: Store, changes: Iterable<readonly [key: s
   const last = others.pop();
   if (!last) return;
   await store.write(last[0], (_current, draft) => {
-    for (const [key, decision] of others) draft.along(key, () => decision);
+    for (const [key, decision] of others) draft.alsoWrite(key, () => decision);
     return last[1];
   });
 }

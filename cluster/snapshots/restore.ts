@@ -1,8 +1,8 @@
 import { bareError } from "../../server/errors.js";
 import { type ControlPlane, startComponents } from "../controlplane.js";
-import { hasStopped } from "../fork/offspring.js";
+import { clusterStoppedError } from "../fork/offspring.js";
 import type { Snapshot, SnapshotContent } from "../fork/snapshot.js";
-import { signal } from "../signal.js";
+import { createDeferred } from "../signal.js";
 import { diffObjects } from "./objects.js";
 import { removeStaging, rollBackFiles, type StagedFiles, stageFiles } from "./staging.js";
 
@@ -10,13 +10,13 @@ import { removeStaging, rollBackFiles, type StagedFiles, stageFiles } from "./st
  * Restores a snapshot's objects and files, or changes nothing. Revisions go on, and watchers receive the changes as usual, so that clients need not list again.
  * With etcd, `etcdutl snapshot restore --bump-revision` does this. Controllers and kubelets start again, as after a restart.
  */
-export const restore = (plane: ControlPlane, snapshot: Snapshot): Promise<void> => plane.restoring(() => restoreNow(plane, snapshot as SnapshotContent));
+export const restore = (plane: ControlPlane, snapshot: Snapshot): Promise<void> => plane.restoreLock(() => restoreNow(plane, snapshot as SnapshotContent));
 
 async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promise<void> {
   if (!snapshot?.store) throw new TypeError("restore takes what snapshot() of the same cluster gave");
-  const { folder, store, context, common, offspring } = plane;
+  const { folder, store, context, common, childForks: offspring } = plane;
   await context.activity.idle();
-  if (offspring.isOver) throw hasStopped();
+  if (offspring.isClosed) throw clusterStoppedError();
   if (plane.halted) throw plane.halted;
   try {
     await replaceState(plane, snapshot, stageFiles(folder, snapshot.folder));
@@ -24,7 +24,7 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promi
     throw plane.halted ?? Object.assign(bareError(`the snapshot was not restored, and nothing has changed: ${(error as Error).message}`), { cause: error });
   } finally {
     // In a halted cluster, the staging folder may have the only copy of some files. The folder of a stopped one may belong to the next process.
-    if (!plane.halted && !offspring.isOver)
+    if (!plane.halted && !offspring.isClosed)
       await removeStaging(folder, store).catch((error) => common.log.warn({ error: String(error) }, "the staging folder of a restore was not removed"));
   }
   await context.activity.idle();
@@ -32,20 +32,20 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promi
 
 /** Stops the controllers and the kubelets, replaces files and objects, and starts them again. */
 async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, files: StagedFiles): Promise<void> {
-  const { store, server, offspring } = plane;
-  const done = signal();
-  plane.swapping = done.given;
+  const { store, server, childForks: offspring } = plane;
+  const done = createDeferred();
+  plane.pendingRestore = done.promise;
   try {
-    await plane.acting?.unwind();
-    if (offspring.isOver) throw hasStopped();
+    await plane.componentShutdown?.unwind();
+    if (offspring.isClosed) throw clusterStoppedError();
     files.swap();
     await store.write(files.commitKey, (_current, draft) => {
-      for (const [key, decision] of diffObjects({ store: draft, kinds: server.services.kinds.stored }, snapshot)) draft.along(key, () => decision);
+      for (const [key, decision] of diffObjects({ store: draft, kinds: server.services.kinds.stored }, snapshot)) draft.alsoWrite(key, () => decision);
       return { action: "put", encode: () => ({ bytes: "" }) };
     });
   } finally {
-    plane.swapping = undefined;
-    done.give();
+    plane.pendingRestore = undefined;
+    done.fulfill();
     resume(plane);
   }
 }
@@ -55,7 +55,7 @@ function resume(plane: ControlPlane): void {
   try {
     rollBackFiles(plane.folder, plane.store);
     plane.pods?.forgetDisks();
-    if (!plane.offspring.isOver) startComponents(plane);
+    if (!plane.childForks.isClosed) startComponents(plane);
   } catch (error) {
     plane.halted = bareError(`the controllers are stopped after a failed restore, until the cluster is restarted: ${(error as Error).message}`);
     throw plane.halted;

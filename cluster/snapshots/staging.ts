@@ -14,7 +14,7 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs"
 import { chmod, readdir, rm } from "node:fs/promises";
 import path from "node:path";
 import type { Store } from "../../storage/index.js";
-import { copyParts, PARTS } from "../fork/folder.js";
+import { copyPodData, POD_DATA_FOLDERS } from "../fork/folder.js";
 
 const FOLDER_PREFIX = ".restore-";
 const KEY_PREFIX = "/mockube/restores/";
@@ -36,11 +36,11 @@ export function stageFiles(folder: string, source: string): StagedFiles {
   const id = randomUUID();
   const [fresh, old] = ["new", "old"].map((name) => path.join(stagingFolder(folder, id), name));
   mkdirSync(old, { recursive: true });
-  copyParts(source, fresh);
+  copyPodData(source, fresh);
   return {
     commitKey: KEY_PREFIX + id,
     swap() {
-      for (const part of PARTS) {
+      for (const part of POD_DATA_FOLDERS) {
         const current = path.join(folder, part);
         const isStaged = existsSync(path.join(fresh, part));
         if (!isStaged && !existsSync(current)) continue;
@@ -57,7 +57,7 @@ export function stageFiles(folder: string, source: string): StagedFiles {
 export function rollBackFiles(folder: string, store: Store): void {
   for (const id of stagingIds(folder)) {
     if (store.get(KEY_PREFIX + id)) continue;
-    for (const part of PARTS) {
+    for (const part of POD_DATA_FOLDERS) {
       const [current, old] = [path.join(folder, part), path.join(stagingFolder(folder, id), "old", part)];
       if (!existsSync(old)) continue;
       rmSync(current, { recursive: true, force: true });

@@ -3,13 +3,13 @@ import { mkdtempSync, rmdirSync, rmSync } from "node:fs";
 import { lstat, readdir, rm } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { keepLasting, lasting } from "./lasting.js";
-import { isOrphaned, ownPrefix } from "./owner.js";
+import { setProcessTempFolder, getProcessTempFolder } from "./lasting.js";
+import { isOrphaned, processPrefix } from "./owner.js";
 
 const REMOVAL = { recursive: true, force: true, maxRetries: 3 } as const;
 const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 /** Marks this module's listeners, because test runners may load the file more than once. */
-const OURS = Symbol.for("mockube.temporary");
+const LISTENER_MARK = Symbol.for("mockube.temporary");
 
 const folders = new Set<string>();
 let lookedForOthers = false;
@@ -31,12 +31,12 @@ function removeAll(): void {
  */
 const onSignal = Object.assign(
   (signal: NodeJS.Signals): void => {
-    if (process.listeners(signal).some((listener) => !(OURS in listener))) return;
+    if (process.listeners(signal).some((listener) => !(LISTENER_MARK in listener))) return;
     removeAll();
     unlisten();
     process.kill(process.pid, signal);
   },
-  { [OURS]: true },
+  { [LISTENER_MARK]: true },
 );
 
 function listen(): void {
@@ -51,7 +51,7 @@ function unlisten(): void {
 }
 
 /** Makes a new folder for this process. `prefix`: for a folder that stays when the process is killed. */
-export function temporaryFolder(prefix = ownPrefix()): string {
+export function temporaryFolder(prefix = processPrefix()): string {
   if (folders.size === 0) listen();
   const folder = mkdtempSync(path.join(os.tmpdir(), prefix));
   folders.add(folder);
@@ -61,11 +61,11 @@ export function temporaryFolder(prefix = ownPrefix()): string {
 }
 
 /** A folder that stays until the process ends, even if clusters stop. */
-export function lastingFolder(): string {
-  const there = lasting();
+export function processTempFolder(): string {
+  const there = getProcessTempFolder();
   if (there !== undefined) return there;
   const folder = temporaryFolder();
-  keepLasting(folder);
+  setProcessTempFolder(folder);
   return folder;
 }
 
@@ -75,7 +75,7 @@ const places = new Set<string>();
 let count = 0;
 
 /** A path at which the caller can make a folder when it is needed. */
-export function temporaryPlace(): string {
+export function reserveTempPath(): string {
   shared ??= temporaryFolder();
   const place = path.join(shared, String(++count));
   places.add(place);
@@ -96,7 +96,7 @@ export async function removeFolder(folder: string): Promise<void> {
   }
   keepFolder(folder);
   places.delete(folder);
-  if (!shared || places.size > 0 || [...folders].some((other) => other !== shared && other !== lasting())) return;
+  if (!shared || places.size > 0 || [...folders].some((other) => other !== shared && other !== getProcessTempFolder())) return;
   const last = shared;
   shared = undefined;
   await removeFolder(last);

@@ -4,7 +4,7 @@ import { readlinkSync } from "node:fs";
 import os from "node:os";
 
 /** Identifies the place where process ids are valid: containers may share a temporary folder, but not process ids. */
-function space(): string {
+function pidNamespaceId(): string {
   let where = os.hostname();
   try {
     where = readlinkSync("/proc/self/ns/pid");
@@ -15,12 +15,12 @@ function space(): string {
 }
 
 /** The prefix of this process's folders. */
-export const ownPrefix = (): string => `mockube-${process.pid}-${space()}-`;
+export const processPrefix = (): string => `mockube-${process.pid}-${pidNamespaceId()}-`;
 
 /** Whether a folder belongs to a process of this machine that has ended. False for folders that are not mockube's. */
 export function isOrphaned(name: string): boolean {
   const [, pid, where] = /^mockube-([1-9]\d*)-([0-9a-f]{8})-\w{6}$/.exec(name) ?? [];
-  if (pid === undefined || where !== space()) return false;
+  if (pid === undefined || where !== pidNamespaceId()) return false;
   try {
     process.kill(Number(pid), 0);
     return false;

@@ -3,17 +3,17 @@ import { fileURLToPath } from "node:url";
 import { jsonText } from "../../apimachinery/exact.js";
 import type { AuditEvent } from "../../server/audit/index.js";
 import type { RequestSelection } from "../../server/faults/selection.js";
-import { appOf } from "../calls/app.js";
-import type { Place } from "../calls/types.js";
-import { type Cluster, type User, userOf } from "../cluster.js";
+import { createRequestHandler } from "../calls/app.js";
+import type { NamespacedOptions } from "../calls/types.js";
+import { type Cluster, type User, createUserHandle } from "../cluster.js";
 import type { Fault, FaultOptions, NodeFault } from "../faults.js";
-import { hasStopped } from "../fork/offspring.js";
+import { clusterStoppedError } from "../fork/offspring.js";
 import type { Snapshot } from "../fork/snapshot.js";
-import { fileOf } from "../kubeconfig/index.js";
-import type { Requests } from "../recorded.js";
-import { checkNone } from "../rules.js";
+import { kubeconfigFileGetter } from "../kubeconfig/index.js";
+import type { RecordedRequests } from "../recorded.js";
+import { assertNoOptions } from "../rules.js";
 import type { ManualTime } from "../time.js";
-import type { Description } from "./host.js";
+import type { ClusterDescription } from "./host.js";
 import type { WorkerThread } from "./thread.js";
 
 /** A cluster in a worker thread. It answers even while the main thread is blocked, as in `execSync("kubectl …")`. */
@@ -23,32 +23,32 @@ export interface ThreadCluster extends Omit<Cluster, "client" | "informers" | "c
 }
 
 /** Converts the argument of `apply` to values that can be sent to the thread. Objects with their own `toJSON` use it here. */
-function portable(what: unknown): unknown {
-  if (Array.isArray(what)) return what.map(portable);
+function toCloneable(what: unknown): unknown {
+  if (Array.isArray(what)) return what.map(toCloneable);
   if (typeof what !== "object" || what === null || ArrayBuffer.isView(what)) return what;
   if ("href" in what && "protocol" in what) return what.protocol === "file:" ? fileURLToPath(what as URL) : String(what.href);
   return JSON.parse(jsonText(what).text);
 }
 
-/** `forget` is called when the cluster has stopped; `asked` is the file of the option `kubeconfig`. */
-export function clusterIn(thread: WorkerThread, description: Description, forget = (): void => {}, asked?: string): ThreadCluster {
+/** `forget` is called when the cluster has stopped; `kubeconfigPath` is the file of the option `kubeconfig`. */
+export function createThreadClusterProxy(thread: WorkerThread, description: ClusterDescription, forget = (): void => {}, kubeconfigPath?: string): ThreadCluster {
   const { id, isTimed, ...plain } = description;
-  thread.enter();
+  thread.retain();
 
   /** An error whose stack begins at the caller, not inside this module. */
   // biome-ignore lint/complexity/noBannedTypes: any function will do for V8
-  const callerOf = (below: Function): Error => {
+  const captureCallSite = (below: Function): Error => {
     const caller = new Error();
     Error.captureStackTrace(caller, below);
     return caller;
   };
   // biome-ignore lint/suspicious/noExplicitAny: the types are those of the cluster there
-  const asking = (operation: string): any =>
+  const remoteMethod = (operation: string): any =>
     function call(...given: unknown[]): unknown {
-      return thread.ask(callerOf(call), id, operation, ...given);
+      return thread.call(captureCallSite(call), id, operation, ...given);
     };
-  const now = <T>(operation: string, ...given: unknown[]): T => thread.askNow(callerOf(now), id, operation, ...given);
-  const ask = <T>(operation: string, ...given: unknown[]): Promise<T> => thread.ask(callerOf(ask), id, operation, ...given);
+  const now = <T>(operation: string, ...given: unknown[]): T => thread.callSync(captureCallSite(now), id, operation, ...given);
+  const ask = <T>(operation: string, ...given: unknown[]): Promise<T> => thread.call(captureCallSite(ask), id, operation, ...given);
 
   let stopping: Promise<void> | undefined;
   async function* follow(object: unknown, options: unknown): AsyncGenerator<string, undefined> {
@@ -63,7 +63,7 @@ export function clusterIn(thread: WorkerThread, description: Description, forget
       if (!stopping) await ask("unfollow", log);
     }
   }
-  const faultOf = (fault: string): Fault => {
+  const createFaultProxy = (fault: string): Fault => {
     const end = async (): Promise<void> => {
       if (!stopping) await ask("endFault", fault);
     };
@@ -77,11 +77,11 @@ export function clusterIn(thread: WorkerThread, description: Description, forget
     };
   };
   function requests(selection?: RequestSelection): AuditEvent[] {
-    return thread.askNow(callerOf(requests), id, "requests", selection);
+    return thread.callSync(captureCallSite(requests), id, "requests", selection);
   }
-  const time: ManualTime = { now: () => now("time"), advance: asking("advance"), settle: asking("settleTime") };
+  const time: ManualTime = { now: () => now("time"), advance: remoteMethod("advance"), settle: remoteMethod("settleTime") };
   const snapshots = new WeakMap<Snapshot, number>();
-  const file = fileOf({ server: plain.url, kubeconfig: plain.kubeconfig }, asked, plain.context);
+  const file = kubeconfigFileGetter({ server: plain.url, kubeconfig: plain.kubeconfig }, kubeconfigPath, plain.context);
   const forks = new Set<Promise<ThreadCluster>>();
   const end = async (): Promise<void> => {
     // includes forks that are still starting; the caller has already got the error of one that failed
@@ -89,7 +89,7 @@ export function clusterIn(thread: WorkerThread, description: Description, forget
     // if the thread has ended, its cluster has stopped
     if (!thread.hasEnded) await ask("stop");
     forget();
-    await thread.leave();
+    await thread.release();
   };
   const stop = (): Promise<void> => (stopping ??= end());
 
@@ -107,37 +107,37 @@ export function clusterIn(thread: WorkerThread, description: Description, forget
     get grpcPort() {
       return now<Cluster>("names").grpcPort;
     },
-    app: appOf({ server: plain.url, ca: plain.ca, token: plain.token }),
+    app: createRequestHandler({ server: plain.url, ca: plain.ca, token: plain.token }),
     time: (isTimed ? time : undefined) as ManualTime,
-    apply: async function apply<T>(what: string | object, options?: Place): Promise<T[]> {
-      return thread.ask(callerOf(apply), id, "apply", portable(what), options);
+    apply: async function apply<T>(what: string | object, options?: NamespacedOptions): Promise<T[]> {
+      return thread.call(captureCallSite(apply), id, "apply", toCloneable(what), options);
     },
-    wait: asking("wait"),
-    get: asking("get"),
-    list: asking("list"),
+    wait: remoteMethod("wait"),
+    get: remoteMethod("get"),
+    list: remoteMethod("list"),
     logs: ((object, options) => (options?.follow ? follow(object, options) : ask("logs", object, options))) as Cluster["logs"],
-    exec: asking("exec"),
-    events: asking("events"),
-    why: asking("why"),
+    exec: remoteMethod("exec"),
+    events: remoteMethod("events"),
+    why: remoteMethod("why"),
     user: function user(options) {
-      const told = thread.askNow<User>(callerOf(user), id, "user", options);
-      return userOf(told, told.kubeconfig);
+      const told = thread.callSync<User>(captureCallSite(user), id, "user", options);
+      return createUserHandle(told, told.kubeconfig);
     },
     fault: function fault(options: FaultOptions | NodeFault) {
-      const caller = callerOf(fault);
+      const caller = captureCallSite(fault);
       return options?.node === undefined
-        ? faultOf(thread.askNow(caller, id, "fault", options))
-        : thread.ask<string>(caller, id, "nodeFault", options).then(faultOf);
+        ? createFaultProxy(thread.callSync(caller, id, "fault", options))
+        : thread.call<string>(caller, id, "nodeFault", options).then(createFaultProxy);
     } as Cluster["fault"],
-    requests: Object.defineProperties(requests as Requests, {
+    requests: Object.defineProperties(requests as RecordedRequests, {
       clear: { value: () => now("clearRequests") },
       dropped: { get: () => now("droppedRequests") },
     }),
-    settle: asking("settle"),
+    settle: remoteMethod("settle"),
     async fork(...given: unknown[]) {
-      checkNone("fork", given);
-      if (stopping) throw hasStopped();
-      const fork = ask<Description>("fork").then((made) => clusterIn(thread, made, () => forks.delete(fork)));
+      assertNoOptions("fork", given);
+      if (stopping) throw clusterStoppedError();
+      const fork = ask<ClusterDescription>("fork").then((made) => createThreadClusterProxy(thread, made, () => forks.delete(fork)));
       forks.add(fork);
       return fork;
     },

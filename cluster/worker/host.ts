@@ -5,10 +5,10 @@ import type { Snapshot } from "../fork/snapshot.js";
 import type { ClusterOptions } from "../options.js";
 import { startCluster } from "../start.js";
 import type { UserOptions } from "../users.js";
-import { ANSWERED, type ThreadReply, type Case, ENDED, failureOf, isJudge, type CallbackResult, type ThreadCall, type ThreadPorts } from "./messages.js";
+import { ANSWERED, type ThreadReply, type CallbackRequest, ENDED, serializeError, isCallbackHandle, type CallbackResult, type ThreadCall, type ThreadPorts } from "./messages.js";
 
 /** The properties of a cluster that never change. */
-export interface Description
+export interface ClusterDescription
   extends Pick<Cluster, "url" | "port" | "made" | "controlPort" | "ingress" | "token" | "ca" | "kubeconfig" | "context" | "volumesDir"> {
   readonly id: number;
   readonly isTimed: boolean;
@@ -25,14 +25,14 @@ interface HostedCluster {
 // biome-ignore lint/suspicious/noExplicitAny: the types of the other side are those of the cluster
 type ThreadOperation = (own: HostedCluster, ...given: any[]) => unknown;
 
-const ASKED = ["apply", "wait", "get", "list", "logs", "exec", "events", "why", "settle", "requests"] as const;
+const FORWARDED_METHODS = ["apply", "wait", "get", "list", "logs", "exec", "events", "why", "settle", "requests"] as const;
 
-export function serve({ port, now, signal }: ThreadPorts): void {
+export function serveClusters({ port, now, signal }: ThreadPorts): void {
   const clusters = new Map<number, HostedCluster>();
-  const cases = new Map<number, (judgement: CallbackResult) => void>();
+  const pendingCallbacks = new Map<number, (judgement: CallbackResult) => void>();
   let last = 0;
 
-  const host = (cluster: Cluster): Description => {
+  const host = (cluster: Cluster): ClusterDescription => {
     const id = ++last;
     clusters.set(id, { id, cluster, faults: new Map(), snapshots: [], logs: new Map() });
     const { url, port, made, controlPort, ingress, token, ca, kubeconfig, context, volumesDir, time } = cluster;
@@ -43,7 +43,7 @@ export function serve({ port, now, signal }: ThreadPorts): void {
     return fault.id;
   };
   const operations: Readonly<Record<string, ThreadOperation>> = {
-    ...Object.fromEntries(ASKED.map((name): [string, ThreadOperation] => [name, ({ cluster }, ...given) => Reflect.apply(cluster[name], undefined, given)])),
+    ...Object.fromEntries(FORWARDED_METHODS.map((name): [string, ThreadOperation] => [name, ({ cluster }, ...given) => Reflect.apply(cluster[name], undefined, given)])),
     // without the path of its file, which the main thread writes because this thread's files are removed with it
     user({ cluster }, options: UserOptions) {
       const { name, groups, expires, cert, key, kubeconfig } = cluster.user(options);
@@ -82,24 +82,24 @@ export function serve({ port, now, signal }: ThreadPorts): void {
   };
 
   /** Stands for a function in the main thread, because functions cannot be sent here. */
-  const asking = (judge: number) => (object: unknown) =>
+  const createCallbackProxy = (judge: number) => (object: unknown) =>
     new Promise<boolean>((resolve, reject) => {
       const id = ++last;
-      cases.set(id, ({ holds = false, threw }) => (threw ? reject(new Error("the function threw")) : resolve(holds)));
-      port.postMessage({ judge, case: id, object: JSON.stringify(object) } satisfies Case);
+      pendingCallbacks.set(id, ({ holds = false, threw }) => (threw ? reject(new Error("the function threw")) : resolve(holds)));
+      port.postMessage({ judge, case: id, object: JSON.stringify(object) } satisfies CallbackRequest);
     });
   const perform = ({ cluster, operation, given }: ThreadCall): unknown => {
     if (operation === "start") return startCluster(given[0] as ClusterOptions).then(host);
     const own = clusters.get(cluster);
     if (!own) throw new Error("this cluster has stopped");
-    return operations[operation](own, ...given.map((one) => (isJudge(one) ? asking(one.judge) : one)));
+    return operations[operation](own, ...given.map((one) => (isCallbackHandle(one) ? createCallbackProxy(one.judge) : one)));
   };
   const answer = (id: number, value: unknown): ThreadReply => ({ id, value: JSON.stringify(value) });
 
   port.on("message", (message: ThreadCall | CallbackResult) => {
     if (!("operation" in message)) {
-      cases.get(message.case)?.(message);
-      cases.delete(message.case);
+      pendingCallbacks.get(message.case)?.(message);
+      pendingCallbacks.delete(message.case);
       return;
     }
     const { id } = message;
@@ -107,7 +107,7 @@ export function serve({ port, now, signal }: ThreadPorts): void {
       try {
         now.postMessage(answer(id, perform(message)));
       } catch (error) {
-        now.postMessage({ id, error: failureOf(error) } satisfies ThreadReply);
+        now.postMessage({ id, error: serializeError(error) } satisfies ThreadReply);
       }
       Atomics.store(signal, ANSWERED, 1);
       Atomics.notify(signal, ANSWERED);
@@ -116,7 +116,7 @@ export function serve({ port, now, signal }: ThreadPorts): void {
     // an error that is thrown synchronously must reject, too
     new Promise((resolve) => resolve(perform(message))).then(
       (value) => port.postMessage(answer(id, value)),
-      (error) => port.postMessage({ id, error: failureOf(error) } satisfies ThreadReply),
+      (error) => port.postMessage({ id, error: serializeError(error) } satisfies ThreadReply),
     );
   });
   process.once("exit", () => {

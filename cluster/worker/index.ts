@@ -1,17 +1,17 @@
 import path from "node:path";
-import { checkOptionsOf } from "../checkedoptions.js";
-import { askedFiles, forgetKubeconfig, writeKubeconfig } from "../kubeconfig/index.js";
+import { validateOptionsStrictly } from "../checkedoptions.js";
+import { kubeconfigDestinations, forgetKubeconfig, writeKubeconfig } from "../kubeconfig/index.js";
 import type { ClusterOptions, DnsSettings } from "../options.js";
-import { clusterIn, type ThreadCluster } from "./cluster.js";
-import type { Description } from "./host.js";
+import { createThreadClusterProxy, type ThreadCluster } from "./cluster.js";
+import type { ClusterDescription } from "./host.js";
 import { WorkerThread } from "./thread.js";
 
 export type { ThreadCluster } from "./cluster.js";
 
-const WITHOUT = ["audit", "log", "onNotice", "onProgress", "programs"] as const;
+const UNSUPPORTED_OPTIONS = ["audit", "log", "onNotice", "onProgress", "programs"] as const;
 
 /** The options of a cluster in a worker thread: all except functions, which cannot be sent there. */
-export interface ThreadOptions extends Omit<ClusterOptions, "clock" | "dns" | (typeof WITHOUT)[number]> {
+export interface ThreadOptions extends Omit<ClusterOptions, "clock" | "dns" | (typeof UNSUPPORTED_OPTIONS)[number]> {
   /** The clock, as for `startCluster`. */
   readonly clock?: "real" | "manual" | "skipping";
   /** The settings of DNS. */
@@ -25,17 +25,17 @@ export interface ThreadOptions extends Omit<ClusterOptions, "clock" | "dns" | (t
 export async function startClusterInThread(options: ThreadOptions = {}): Promise<ThreadCluster> {
   const caller = new Error();
   Error.captureStackTrace(caller, startClusterInThread);
-  checkOptionsOf("startClusterInThread", options, WITHOUT);
+  validateOptionsStrictly("startClusterInThread", options, UNSUPPORTED_OPTIONS);
   const { kubeconfig, ...others } = options;
   const thread = new WorkerThread();
   try {
-    const made = await thread.ask<Description>(caller, 0, "start", others);
-    const [file] = askedFiles(options);
-    if (!kubeconfig) return clusterIn(thread, made, undefined, file);
+    const made = await thread.call<ClusterDescription>(caller, 0, "start", others);
+    const [file] = kubeconfigDestinations(options);
+    if (!kubeconfig) return createThreadClusterProxy(thread, made, undefined, file);
     // written from the main thread, which tracks the running clusters of the process
     const { url: server, ca, token } = made;
     const context = await writeKubeconfig(file, { server, ca, token }, options.state && path.resolve(options.state));
-    return clusterIn(thread, { ...made, context }, () => forgetKubeconfig(server), file);
+    return createThreadClusterProxy(thread, { ...made, context }, () => forgetKubeconfig(server), file);
   } catch (error) {
     await thread.end();
     if ((error as Error).name === "DataCloneError") throw new TypeError("startClusterInThread: functions, and clocks of your own, cannot go to another thread");

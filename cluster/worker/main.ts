@@ -1,6 +1,6 @@
 /** The start of the worker thread that has a cluster. */
 import { workerData } from "node:worker_threads";
-import { serve } from "./host.js";
+import { serveClusters } from "./host.js";
 import type { ThreadPorts } from "./messages.js";
 
-serve(workerData as ThreadPorts);
+serveClusters(workerData as ThreadPorts);

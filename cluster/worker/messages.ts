@@ -32,7 +32,7 @@ export interface ThreadCall {
 export interface CallbackHandle {
   readonly judge: number;
 }
-export const isJudge = (given: unknown): given is CallbackHandle => typeof given === "object" && given !== null && "judge" in given;
+export const isCallbackHandle = (given: unknown): given is CallbackHandle => typeof given === "object" && given !== null && "judge" in given;
 
 export interface ThreadReply {
   readonly id: number;
@@ -42,7 +42,7 @@ export interface ThreadReply {
 }
 
 /** Asks the main thread to call such a function with an object. */
-export interface Case extends CallbackHandle {
+export interface CallbackRequest extends CallbackHandle {
   readonly case: number;
   readonly object: string;
 }
@@ -68,7 +68,7 @@ interface ThreadError {
 
 const isPlain = (value: unknown): boolean => value === null || ["string", "number", "boolean"].includes(typeof value);
 
-export function failureOf(error: unknown): ThreadError {
+export function serializeError(error: unknown): ThreadError {
   if (error instanceof ApiError) return { name: error.name, message: error.message, status: error.status, headers: error.headers };
   if (!(error instanceof Error)) return { name: "Error", message: String(error) };
   return { name: error.name, message: error.message, more: Object.fromEntries(Object.entries(error).filter(([, value]) => isPlain(value))) };
@@ -77,7 +77,7 @@ export function failureOf(error: unknown): ThreadError {
 const ERRORS: Readonly<Record<string, new (message: string) => Error>> = { WaitError, TypeError, RangeError };
 
 /** Makes an error of the same class again. `caller`: has the stack that it shows, so that it looks like an error of the main thread. */
-export function errorOf({ name, message, status, headers, more }: ThreadError, caller: Error): Error {
+export function deserializeError({ name, message, status, headers, more }: ThreadError, caller: Error): Error {
   const error = status ? new ApiError(status, headers) : Object.assign(new (ERRORS[name] ?? Error)(message), more);
   if (error.name !== name) error.name = name;
   const lines = caller.stack?.split("\n").filter((line) => /^ +at /.test(line)) ?? [];

@@ -5,9 +5,9 @@ import { removeFolder, temporaryFolder } from "../temporary/index.js";
 import {
   ANSWERED,
   type ThreadReply,
-  type Case,
+  type CallbackRequest,
   ENDED,
-  errorOf,
+  deserializeError,
   type CallbackHandle,
   type CallbackResult,
   type ThreadCall,
@@ -17,16 +17,16 @@ import {
 /** In the bundle, this module and the thread's script are in neighbouring folders of dist. */
 const MAIN = "../cluster/thread.js";
 /** How long a blocking call waits. The worker thread never takes this long, unless it has ended without notice. */
-const PATIENCE_MS = 30_000;
+const SYNC_CALL_TIMEOUT_MS = 30_000;
 
 interface OutstandingCall {
   readonly caller: Error;
-  readonly functions: readonly Judging[];
+  readonly functions: readonly RegisteredCallback[];
   resolve(value: unknown): void;
   reject(error: unknown): void;
 }
 
-interface Judging extends CallbackHandle {
+interface RegisteredCallback extends CallbackHandle {
   readonly holds: (object: unknown) => unknown;
   threw?: { readonly error: unknown };
 }
@@ -38,7 +38,7 @@ export class WorkerThread {
   readonly #port: MessagePort;
   readonly #now: MessagePort;
   readonly #asked = new Map<number, OutstandingCall>();
-  readonly #judging = new Map<number, Judging>();
+  readonly #judging = new Map<number, RegisteredCallback>();
   readonly #ended: Promise<void>;
   #last = 0;
   #why: string | undefined;
@@ -58,7 +58,7 @@ export class WorkerThread {
       // a worker thread is not told when its process ends, so its temporary folders are inside one that the main thread removes
       env: { ...process.env, NODE_OPTIONS: "", TMPDIR: this.#folder, TEMP: this.#folder, TMP: this.#folder },
     });
-    this.#port.on("message", (message: ThreadReply | Case) => ("case" in message ? void this.#judge(message) : this.#settle(message)));
+    this.#port.on("message", (message: ThreadReply | CallbackRequest) => ("case" in message ? void this.#judge(message) : this.#settle(message)));
     this.#worker.on("error", (error) => {
       this.#why = error instanceof Error ? error.message : String(error);
     });
@@ -82,10 +82,10 @@ export class WorkerThread {
     return `the thread of this cluster has ended${this.#why ? `: ${this.#why}` : ""}`;
   }
 
-  #question(cluster: number, operation: string, given: readonly unknown[], functions: Judging[]): ThreadCall {
+  #question(cluster: number, operation: string, given: readonly unknown[], functions: RegisteredCallback[]): ThreadCall {
     const clones = given.map((one) => {
       if (typeof one !== "function") return one;
-      const judging: Judging = { judge: ++this.#last, holds: one as Judging["holds"] };
+      const judging: RegisteredCallback = { judge: ++this.#last, holds: one as RegisteredCallback["holds"] };
       functions.push(judging);
       this.#judging.set(judging.judge, judging);
       return { judge: judging.judge } satisfies CallbackHandle;
@@ -94,10 +94,10 @@ export class WorkerThread {
   }
 
   /** Sends a question, and resolves to the answer. `caller`: has the stack for errors. */
-  ask<T>(caller: Error, cluster: number, operation: string, ...given: readonly unknown[]): Promise<T> {
+  call<T>(caller: Error, cluster: number, operation: string, ...given: readonly unknown[]): Promise<T> {
     return new Promise<unknown>((resolve, reject) => {
-      if (this.hasEnded) throw errorOf({ name: "Error", message: this.#obituary() }, caller);
-      const functions: Judging[] = [];
+      if (this.hasEnded) throw deserializeError({ name: "Error", message: this.#obituary() }, caller);
+      const functions: RegisteredCallback[] = [];
       const question = this.#question(cluster, operation, given, functions);
       this.#port.postMessage(question);
       this.#asked.set(question.id, { caller, functions, resolve, reject });
@@ -106,20 +106,20 @@ export class WorkerThread {
   }
 
   /** Sends a question, and blocks until the answer is there. */
-  askNow<T>(caller: Error, cluster: number, operation: string, ...given: readonly unknown[]): T {
+  callSync<T>(caller: Error, cluster: number, operation: string, ...given: readonly unknown[]): T {
     const question = this.#question(cluster, operation, given, []);
     Atomics.store(this.#signal, ANSWERED, 0);
     if (!this.hasEnded) {
       this.#port.postMessage({ ...question, now: true } satisfies ThreadCall);
-      Atomics.wait(this.#signal, ANSWERED, 0, PATIENCE_MS);
+      Atomics.wait(this.#signal, ANSWERED, 0, SYNC_CALL_TIMEOUT_MS);
     }
     for (let got = receiveMessageOnPort(this.#now); got; got = receiveMessageOnPort(this.#now)) {
       const { id, value, error } = got.message as ThreadReply;
       if (id !== question.id) continue;
-      if (error) throw errorOf(error, caller);
+      if (error) throw deserializeError(error, caller);
       return (value === undefined ? undefined : JSON.parse(value)) as T;
     }
-    throw errorOf({ name: "Error", message: this.hasEnded ? this.#obituary() : "the thread of this cluster does not answer" }, caller);
+    throw deserializeError({ name: "Error", message: this.hasEnded ? this.#obituary() : "the thread of this cluster does not answer" }, caller);
   }
 
   #settle({ id, value, error }: ThreadReply): void {
@@ -131,10 +131,10 @@ export class WorkerThread {
     for (const { judge } of functions) this.#judging.delete(judge);
     const threw = functions.find((one) => one.threw)?.threw;
     if (!error) resolve(value === undefined ? undefined : JSON.parse(value));
-    else reject(threw ? threw.error : errorOf(error, caller));
+    else reject(threw ? threw.error : deserializeError(error, caller));
   }
 
-  async #judge({ judge, case: id, object }: Case): Promise<void> {
+  async #judge({ judge, case: id, object }: CallbackRequest): Promise<void> {
     const judging = this.#judging.get(judge);
     let judgement: CallbackResult = { case: id };
     try {
@@ -146,12 +146,12 @@ export class WorkerThread {
     this.#port.postMessage(judgement);
   }
 
-  enter(): void {
+  retain(): void {
     this.#clusters++;
   }
 
   /** Ends the thread when its last cluster has stopped. */
-  async leave(): Promise<void> {
+  async release(): Promise<void> {
     if (--this.#clusters > 0) return;
     await this.end();
   }

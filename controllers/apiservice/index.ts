@@ -2,8 +2,8 @@ import type { KubeObject } from "../../kinds/object.js";
 import type { APIServiceSpec } from "../../kinds/schema/api/apiregistration.v1.js";
 import type { EndpointSlice } from "../../kinds/schema/api/discovery.v1.js";
 import { exponentialBackoff } from "../runtime/backoff.js";
-import { isNotFound, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { isNotFound, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
 import { type APIServiceBackend, planAvailability, problem } from "./plan.js";
 import { API_SERVICES, ENDPOINT_SLICES, SERVICES } from "../runtime/api.js";
@@ -37,7 +37,7 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
     const apiServices = ctx.informers.informer(API_SERVICES);
     const stops: (() => void)[] = [];
     let backends: BackendLookup | undefined;
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "apiservice-availability",
       // one server that does not answer must not delay the others
       workers: 5,
@@ -58,7 +58,7 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
           return status && { ...current, status: { ...current.status, ...status } };
         };
         if (!change(found)) return next;
-        await client.modify("", name, change, { subresource: "status" }).catch(unless(isNotFound));
+        await client.modify("", name, change, { subresource: "status" }).catch(ignoreErrors(isNotFound));
         return next;
       },
     });

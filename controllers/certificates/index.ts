@@ -1,9 +1,9 @@
 import type { ResourceRef } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { formatTime } from "../../kinds/time.js";
-import { isConflict, isNotFound, unless } from "../runtime/errors.js";
+import { isConflict, isNotFound, ignoreErrors } from "../runtime/errors.js";
 import { explainKind } from "../runtime/journal.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
 import { isOverdue, planApproval, planSigning } from "./plan.js";
 import { aboutRequest } from "./words.js";
@@ -71,15 +71,15 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
     async function write(request: KubeObject, subresource: string, status: object): Promise<void> {
       const { resourceVersion, name = "" } = request.metadata;
       const change = (now: KubeObject): KubeObject | undefined => (now.metadata.resourceVersion === resourceVersion ? { ...now, status } : undefined);
-      await client.modify("", name, change, { subresource }).catch(unless(isNotFound, isConflict));
+      await client.modify("", name, change, { subresource }).catch(ignoreErrors(isNotFound, isConflict));
     }
 
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "certificates",
       reconcile: async (name) => {
         if (name === CLEAN) {
           for (const request of requests.list())
-            if (isOverdue(request, ctx.clock.now())) await client.delete("", request.metadata.name ?? "").catch(unless(isNotFound));
+            if (isOverdue(request, ctx.clock.now())) await client.delete("", request.metadata.name ?? "").catch(ignoreErrors(isNotFound));
           return { requeueAfterMs: CLEAN_MS, periodic: "periodic" };
         }
         const request = requests.get("", name);

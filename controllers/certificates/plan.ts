@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { kubeletClientFault, kubeletServingFault } from "../../kinds/certificates/kubelet.js";
+import { validateKubeletClientCSR, validateKubeletServingCSR } from "../../kinds/certificates/kubelet.js";
 import { pemBlocks } from "../../kinds/certificates/pem.js";
 import { parseCertificateRequest } from "../../kinds/certificates/request.js";
 import type { KubeObject } from "../../kinds/object.js";
@@ -28,7 +28,7 @@ export function planApproval(request: KubeObject): readonly SelfApproval[] {
   const { status, spec } = request;
   if (status?.certificate || has(request, "Approved") || has(request, "Denied") || spec?.signerName !== KUBELET_CLIENT) return [];
   const parsed = parseCertificateRequest(spec.request);
-  if (kubeletClientFault(parsed, usagesOf(request)) !== undefined) return [];
+  if (validateKubeletClientCSR(parsed, usagesOf(request)) !== undefined) return [];
   const node: SelfApproval = { subresource: "nodeclient", message: "Auto approving kubelet client certificate after SubjectAccessReview." };
   const self: SelfApproval = { subresource: "selfnodeclient", message: "Auto approving self kubelet client certificate after SubjectAccessReview." };
   return spec.username === parsed.subject.commonName ? [self, node] : [node];
@@ -49,14 +49,14 @@ export function planSigning(request: KubeObject): Signing | undefined {
 }
 
 const RULES: Readonly<Record<string, (request: KubeObject) => string | undefined>> = {
-  [KUBELET_SERVING]: (r) => kubeletServingFault(parseCertificateRequest(r.spec?.request), usagesOf(r)),
-  [KUBELET_CLIENT]: (r) => kubeletClientFault(parseCertificateRequest(r.spec?.request), usagesOf(r)),
-  [CLIENT]: (r) => clientFault(usagesOf(r)),
+  [KUBELET_SERVING]: (r) => validateKubeletServingCSR(parseCertificateRequest(r.spec?.request), usagesOf(r)),
+  [KUBELET_CLIENT]: (r) => validateKubeletClientCSR(parseCertificateRequest(r.spec?.request), usagesOf(r)),
+  [CLIENT]: (r) => validateClientUsages(usagesOf(r)),
 };
 
 const PURPOSE = "client auth";
 
-function clientFault(usages: readonly string[]): string | undefined {
+function validateClientUsages(usages: readonly string[]): string | undefined {
   const other = usages.find((usage) => ![PURPOSE, "digital signature", "key encipherment"].includes(usage));
   if (other !== undefined) return `invalid usage for client certificate: ${other}`;
   return usages.includes(PURPOSE) ? undefined : `missing required usage for client certificate: ${PURPOSE}`;

@@ -1,7 +1,7 @@
 /** What a certificate request waits for, as statements. Pure. */
 import type { KubeObject } from "../../kinds/object.js";
 import type { DecisionStatement } from "../runtime/journal.js";
-import { quoted, say } from "../runtime/phrase.js";
+import { verbatim, say } from "../runtime/phrase.js";
 
 interface CertificateCondition {
   readonly type: string;
@@ -20,7 +20,7 @@ export function aboutRequest({ metadata, spec, status }: KubeObject): DecisionSt
       {
         about,
         state,
-        because: over.message ? quoted(over.message) : say`it is ${over.type}`,
+        because: over.message ? verbatim(over.message) : say`it is ${over.type}`,
         rule: over.type,
         unblocks: say`it is deleted, and a new request is made`,
       },

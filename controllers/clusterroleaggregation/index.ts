@@ -1,5 +1,5 @@
 import type { ResourceRef } from "../../client/client.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
 import { planAggregation } from "./plan.js";
 
@@ -14,7 +14,7 @@ export const clusterRoleAggregationController: Controller = {
   start(ctx: ControllerContext): RunningController {
     const client = ctx.client.as(`system:serviceaccount:kube-system:${MANAGER}`, MANAGER).resource(CLUSTER_ROLES);
     const roles = ctx.informers.informer(CLUSTER_ROLES);
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: MANAGER,
       reconcile: async () => {
         for (const { name, rules } of planAggregation(roles.list())) {

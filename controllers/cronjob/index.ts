@@ -1,9 +1,9 @@
 import { ScheduleError } from "../../kinds/batch/cronjob/schedule.js";
 import { CRON_JOBS, type CronJob, JOBS, type Job, keyOf, withGvk } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
-import { findController } from "../runtime/dependents.js";
+import { resolveControllerRef } from "../runtime/dependents.js";
 import { explainKind } from "../runtime/journal.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller } from "../runtime/types.js";
 import { CRON_JOB, untilNext } from "./plan.js";
 import { createReconcile } from "./reconcile.js";
@@ -18,10 +18,10 @@ export const cronJobController: Controller = {
     const jobs = ctx.informers.informer<Job>(JOBS);
     const recorder = ctx.recorder("cronjob-controller");
     const reconcile = createReconcile({ client: controllerClient(ctx.client, "cronjob-controller"), informers: ctx.informers, clock: ctx.clock, recorder });
-    const queue = createQueue(ctx, { name: "cronjob", workers: 5, reconcile });
+    const queue = createWorkQueue(ctx, { name: "cronjob", workers: 5, reconcile });
 
     const wakeOwner = (job: Job): void => {
-      const cronJob = findController(cronJobs, "CronJob", job);
+      const cronJob = resolveControllerRef(cronJobs, "CronJob", job);
       if (cronJob) queue.add(keyOf(cronJob));
     };
     /** A schedule that has changed starts no Job by itself: the next time that it names does. */

@@ -2,7 +2,7 @@
 import type { Informer, ResourceClient } from "../../client/client.js";
 import type { CronJobStatus } from "../../kinds/schema/api/batch.v1.js";
 import type { CronJob, Job } from "../runtime/api.js";
-import { isAlreadyExists, isNamespaceTerminating, messageOf } from "../runtime/errors.js";
+import { isAlreadyExists, isNamespaceTerminating, errorMessage } from "../runtime/errors.js";
 import { controllerOf } from "../runtime/podtemplate.js";
 import { parseTime } from "../runtime/time.js";
 import { endOf, jobName, jobOf } from "./plan.js";
@@ -23,7 +23,7 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
     try {
       await jobClient.delete(job.metadata.namespace ?? "", job.metadata.name ?? "", { propagationPolicy: "Background" });
     } catch (error) {
-      tell("Warning", "FailedDelete", `Deleted job: ${messageOf(error)}`);
+      tell("Warning", "FailedDelete", `Deleted job: ${errorMessage(error)}`);
       return [status, false];
     }
     tell("Normal", "SuccessfulDelete", `Deleted job ${job.metadata.name}`);
@@ -70,7 +70,7 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
         const known = status.active?.some((ref) => ref.uid === job.metadata.uid) ?? false;
         return controllerOf(job)?.uid === cronJob.metadata.uid && !known ? job : undefined;
       }
-      if (!isNamespaceTerminating(error)) tell("Warning", "FailedCreate", `Error creating job: ${messageOf(error)}`);
+      if (!isNamespaceTerminating(error)) tell("Warning", "FailedCreate", `Error creating job: ${errorMessage(error)}`);
       throw error;
     }
   };

@@ -17,7 +17,7 @@ const MARGIN = 100;
 const MANY = 100;
 
 /** A schedule that is valid but has no date, such as the 31st of February. */
-export class ScheduleFault extends Error {}
+export class UnschedulableError extends Error {}
 
 interface Missed {
   /** Starts before this time do not count. */
@@ -37,7 +37,7 @@ function missed(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now
   if (first !== undefined && now < first) return { since, count: 0 };
   if (first !== undefined && second !== undefined && now < second) return { since, at: first, count: 0 };
   const between = first === undefined || second === undefined ? 0 : Math.round((second - first) / 1000);
-  if (first === undefined || between < 1) throw new ScheduleFault("time difference between two schedules is less than 1 second");
+  if (first === undefined || between < 1) throw new UnschedulableError("time difference between two schedules is less than 1 second");
   const count = Math.trunc(Math.trunc((now - first) / 1000) / between) + 1;
   // Starts one step earlier than the first interval suggests, as intervals can differ.
   let at: number | undefined;
@@ -52,7 +52,7 @@ export function untilNext(cronJob: CronJob, status: CronJobStatus, schedule: Sch
     const { since, at, count } = missed(cronJob, status, schedule, now, false);
     from = at ?? (count === 0 ? since : now);
   } catch (error) {
-    if (!(error instanceof ScheduleFault)) throw error;
+    if (!(error instanceof UnschedulableError)) throw error;
   }
   // A schedule without a next start is checked again when a client changes it.
   return (schedule.next(from) ?? Number.POSITIVE_INFINITY) + MARGIN - now;

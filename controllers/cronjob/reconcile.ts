@@ -4,13 +4,13 @@ import { type Schedule, ScheduleError } from "../../kinds/batch/cronjob/schedule
 import { ZoneError } from "../../apimachinery/timezone.js";
 import type { CronJobStatus } from "../../kinds/schema/api/batch.v1.js";
 import { CRON_JOBS, type CronJob, JOBS, type Job, splitKey, withGvk } from "../runtime/api.js";
-import { isNotFound, messageOf, unless } from "../runtime/errors.js";
+import { isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { controllerOf } from "../runtime/podtemplate.js";
 import { timestamp } from "../runtime/time.js";
 import type { Clock, Reconcile, ReconcileResult, EventRecorder } from "../runtime/types.js";
 import { createJobControl, type TellCronJobEvent } from "./jobcontrol.js";
-import { CRON_JOB, decide, findJobsOverLimit, referenceTo, ScheduleFault, untilNext } from "./plan.js";
+import { CRON_JOB, decide, findJobsOverLimit, referenceTo, UnschedulableError, untilNext } from "./plan.js";
 import { scheduleOf, zoneOf } from "./schedule.js";
 
 interface CronJobDeps {
@@ -63,7 +63,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     try {
       due = decide(cronJob, status, schedule, now);
     } catch (error) {
-      if (!(error instanceof ScheduleFault)) throw error;
+      if (!(error instanceof UnschedulableError)) throw error;
       tell("Warning", "InvalidSchedule", `invalid schedule: ${spec.schedule} : ${error.message}`);
       return undefined;
     }
@@ -82,7 +82,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
         try {
           running = await jobClient.get(ref.namespace ?? "", ref.name ?? "");
         } catch (error) {
-          tell("Warning", "FailedGet", `Get job: ${messageOf(error)}`);
+          tell("Warning", "FailedGet", `Get job: ${errorMessage(error)}`);
           throw error;
         }
         const [without, gone] = await control.remove(running, status, tell);
@@ -119,7 +119,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       }
     }
     if (canonicalJson(status) !== canonicalJson(cronJob.status ?? {})) {
-      await cronJobClient.updateStatus(namespace, { ...withGvk(cronJob, CRON_JOB), status }).catch(unless(isNotFound));
+      await cronJobClient.updateStatus(namespace, { ...withGvk(cronJob, CRON_JOB), status }).catch(ignoreErrors(isNotFound));
     }
     if (failure !== undefined) throw failure;
     return result;

@@ -1,7 +1,7 @@
 /** What a CronJob waits for, as statements. Pure. */
 import type { CronJob } from "../runtime/api.js";
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { quoted, say } from "../runtime/phrase.js";
+import { verbatim, say } from "../runtime/phrase.js";
 
 /** `next` is when (milliseconds) its next Job starts; undefined when it never does; an error when its schedule cannot be read. */
 export function aboutCronJob({ metadata, spec, status }: CronJob, next: number | undefined | Error): DecisionStatement[] {
@@ -11,7 +11,7 @@ export function aboutCronJob({ metadata, spec, status }: CronJob, next: number |
   const now = `kubectl create job ${name}-now -n ${namespace} --from=cronjob/${name}`;
   const rule = `schedule ${spec.schedule}`;
   if (spec.suspend) return [{ about, state: say`starts no jobs`, because: say`it is suspended`, rule: "spec.suspend", unblocks: say`spec.suspend is false` }];
-  if (next instanceof Error) return [{ about, state: say`starts no jobs`, because: quoted(next.message), rule, unblocks: say`its schedule is corrected` }];
+  if (next instanceof Error) return [{ about, state: say`starts no jobs`, because: verbatim(next.message), rule, unblocks: say`its schedule is corrected` }];
   const active = (status?.active ?? []).map((job) => ({ kind: "Job", namespace, name: job.name ?? "" }));
   if (active.length > 0) {
     const because = say`${active.map((job) => job.name).join(", ")} ${active.length === 1 ? "has" : "have"} not ended`;

@@ -2,7 +2,7 @@ import type { Client, ResourceRef } from "../../client/client.js";
 import { markDeletionFinished, markDeletionInProgress, hasObjects } from "../../kinds/apiextensions/definition/deletion.js";
 import type { KubeObject } from "../../kinds/object.js";
 import type { CustomResourceDefinitionSpec } from "../../kinds/schema/api/apiextensions.v1.js";
-import { aggregate, isConflict, isNotFound, messageOf } from "../runtime/errors.js";
+import { aggregate, isConflict, isNotFound, errorMessage } from "../runtime/errors.js";
 import type { DecisionNotes } from "../runtime/journal.js";
 import type { ControllerContext, ReconcileResult } from "../runtime/types.js";
 import { explainTerminatingDefinition } from "./words.js";
@@ -86,7 +86,7 @@ export function createCleanup(ctx: ControllerContext, { client, change, again, n
         notes.state(name, explainTerminatingDefinition(definition, left));
         if (left.length > 0) return { requeueAfterMs: AGAIN_MS };
       } catch (error) {
-        const failure = { reason: "InstanceDeletionFailed", message: `could not issue all deletes: ${messageOf(error)}` };
+        const failure = { reason: "InstanceDeletionFailed", message: `could not issue all deletes: ${errorMessage(error)}` };
         await change(name, (current) => markDeletionInProgress(current, ctx.clock.now(), failure));
         throw error;
       }

@@ -4,7 +4,7 @@ import { awaitsCleanup } from "../../kinds/apiextensions/definition/deletion.js"
 import { planStatus } from "../../kinds/apiextensions/definition/status.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { isNotFound } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller, ControllerContext, ReconcileResult, RunningController } from "../runtime/types.js";
 import { createCleanup } from "./cleanup.js";
 import { explainUnservedDefinition } from "./words.js";
@@ -60,7 +60,7 @@ export const customResourceDefinitionController: Controller = {
       }
     };
 
-    const queue = createQueue(ctx, { name: "customresourcedefinition", workers: WORKERS, reconcile });
+    const queue = createWorkQueue(ctx, { name: "customresourcedefinition", workers: WORKERS, reconcile });
     const cleanup = createCleanup(ctx, { client, change, again: (name) => queue.add(name), notes });
     const look = ({ metadata }: KubeObject): void => queue.add(metadata.name ?? "");
     /** Definitions whose names another definition has. Each change of a definition may make such a name free. */

@@ -2,8 +2,8 @@
 import { conditionOf } from "../../kinds/apiextensions/definition/conditions.js";
 import type { KubeObject } from "../../kinds/object.js";
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { quoted, say } from "../runtime/phrase.js";
-import { FEW, goesAfter } from "../runtime/waiting.js";
+import { verbatim, say } from "../runtime/phrase.js";
+import { MAX_NAMES_SHOWN, explainBlockedDeletion } from "../runtime/waiting.js";
 
 const aboutOf = ({ metadata }: KubeObject): NamedObject => ({ kind: "CustomResourceDefinition", name: metadata.name ?? "" });
 
@@ -14,8 +14,8 @@ export function explainTerminatingDefinition(definition: KubeObject, left: reado
   if (left.length === 0) return [];
   const { kind } = definition.spec.names;
   // one more than the statement names, to know whether there are others
-  const named = left.slice(0, FEW + 1).map(({ metadata: { name = "", namespace } }): NamedObject => ({ kind, name, ...(namespace ? { namespace } : {}) }));
-  return [goesAfter(aboutOf(definition), named, nameOf, [say`still exists`, say`still exist`], say`the objects of a definition are deleted first`)];
+  const named = left.slice(0, MAX_NAMES_SHOWN + 1).map(({ metadata: { name = "", namespace } }): NamedObject => ({ kind, name, ...(namespace ? { namespace } : {}) }));
+  return [explainBlockedDeletion(aboutOf(definition), named, nameOf, [say`still exists`, say`still exist`], say`the objects of a definition are deleted first`)];
 }
 
 /** Why the kind of a definition is not served, or not by all its names. */
@@ -27,7 +27,7 @@ export function explainUnservedDefinition(definition: KubeObject): DecisionState
     {
       about: aboutOf(definition),
       state: isServed ? say`is not served by its new names` : say`is not served`,
-      because: quoted(condition.message ?? ""),
+      because: verbatim(condition.message ?? ""),
       rule: condition.reason,
       unblocks: say`the other definition is gone, or one of them gets another name`,
     },

@@ -1,9 +1,9 @@
 import { CHANGES_ONLY } from "../../client/client.js";
 import { semanticEqual } from "../../kinds/validation/equality.js";
 import { CONTROLLER_REVISIONS, type ControllerRevision, DAEMON_SETS, type DaemonSet, keyOf, NODES, type Node, PODS, type Pod } from "../runtime/api.js";
-import { wakesOwners } from "../runtime/dependents.js";
+import { enqueueOwnersHandler } from "../runtime/dependents.js";
 import { controllerOf } from "../runtime/podtemplate.js";
-import { createQueue, sizeBy, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, sizeBy, stoppable } from "../runtime/queue.js";
 import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
 import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
 import { shouldRun } from "./nodes.js";
@@ -21,7 +21,7 @@ function start(ctx: ControllerContext): RunningController {
   const nodes = ctx.informers.informer<Node>(NODES);
   const revisions = ctx.informers.informer<ControllerRevision>(CONTROLLER_REVISIONS);
   const deps = createReconcilerDeps(ctx, NAME, "DaemonSet");
-  const queue = createQueue(ctx, {
+  const queue = createWorkQueue(ctx, {
     name: "daemonset",
     workers: 2,
     sizeOf: sizeBy(sets, (set) => set.status?.desiredNumberScheduled),
@@ -32,7 +32,7 @@ function start(ctx: ControllerContext): RunningController {
     new Set(pods.byIndex(BY_NODE, node).map((pod) => `${pod.metadata.namespace}/${controllerOf(pod)?.name}`));
 
   /** A node's change concerns the sets that must add or remove a pod there, and those whose counts are out of date. Source: syncNodeUpdate. */
-  const nodeQueue = createQueue(ctx, {
+  const nodeQueue = createWorkQueue(ctx, {
     name: "daemonset-node-updates",
     workers: 2,
     reconcile: async (name) => {
@@ -48,7 +48,7 @@ function start(ctx: ControllerContext): RunningController {
   });
 
   const look = (set: DaemonSet): void => queue.add(keyOf(set));
-  const dependents = wakesOwners({ owners: sets, kind: "DaemonSet", selectorOf: (set) => set.spec.selector, wake: queue.add });
+  const dependents = enqueueOwnersHandler({ owners: sets, kind: "DaemonSet", selectorOf: (set) => set.spec.selector, wake: queue.add });
   const remove = [
     sets.handle({ add: look, update: look, delete: (set) => deps.notes.state(keyOf(set)) }),
     pods.handle(dependents, CHANGES_ONLY),

@@ -1,6 +1,6 @@
 /** Which pods of a DaemonSet are made and deleted next. Pure. Source: pkg/controller/daemon podsShouldBeOnNode, rollingUpdate. */
 import type { DaemonSet, Node, Pod } from "../runtime/api.js";
-import { scaled } from "../runtime/intorpercent.js";
+import { scaledValueFromIntOrPercent } from "../runtime/intorpercent.js";
 import { isPodAvailable, isPodReady, isTerminating } from "../runtime/podutil.js";
 import { parseTime } from "../runtime/time.js";
 import { isUpdated, REVISION_HASH, shouldRun } from "./nodes.js";
@@ -42,8 +42,8 @@ export const byPlaceAndAge = (a: Pod, b: Pod): number =>
 function counts(set: DaemonSet, desired: number): { surge: number; unavailable: number } {
   const { type, rollingUpdate } = set.spec.updateStrategy ?? {};
   if (type !== "RollingUpdate") return { surge: 0, unavailable: 0 };
-  const surge = scaled(rollingUpdate?.maxSurge, desired, true);
-  const unavailable = scaled(rollingUpdate?.maxUnavailable, desired, true);
+  const surge = scaledValueFromIntOrPercent(rollingUpdate?.maxSurge, desired, true);
+  const unavailable = scaledValueFromIntOrPercent(rollingUpdate?.maxUnavailable, desired, true);
   // With neither surge nor unavailability, the update could never start.
   return { surge, unavailable: desired > 0 && surge === 0 && unavailable === 0 ? 1 : unavailable };
 }

@@ -1,5 +1,5 @@
 import { labelSelectorAsSelector } from "../../kinds/labels.js";
-import { addControllerIndex, claim, orphans, ownedBy } from "../runtime/adoption.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import {
   CONTROLLER_REVISIONS,
   type ControllerRevision,
@@ -12,13 +12,13 @@ import {
   splitKey,
   withGvk,
 } from "../runtime/api.js";
-import { aggregate, isNotFound, unless } from "../runtime/errors.js";
+import { aggregate, isNotFound, ignoreErrors } from "../runtime/errors.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { createPodControl } from "../runtime/podcontrol.js";
 import { isPodTerminal, isTerminating, nextAvailabilityCheck } from "../runtime/podutil.js";
-import { slowStart } from "../runtime/slowstart.js";
+import { slowStartBatch } from "../runtime/slowstart.js";
 import type { Reconcile, ReconcileResult } from "../runtime/types.js";
-import { changeObject } from "../runtime/writes.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import { Failures } from "./failures.js";
 import { DAEMON_SET, podFor, targetNode } from "./nodes.js";
 import { type DaemonSetPlan, rollingUpdate, type DaemonSetUpkeep, planDaemonSetUpkeep, type DaemonSetState } from "./plan.js";
@@ -49,7 +49,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
 
   const ownPods = (set: DaemonSet): Promise<Pod[]> => {
     const { namespace = "", name = "", uid = "" } = set.metadata;
-    return claim({
+    return claimObjects({
       owner: set,
       gvk: DAEMON_SET,
       selector: labelSelectorAsSelector(set.spec.selector),
@@ -73,7 +73,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
 
   /** Tries every step, then throws the errors. */
   const act = async ({ set, hash }: DaemonSetState, plan: DaemonSetPlan): Promise<void> => {
-    const { errors } = await slowStart(Math.min(plan.create.length, BURST), (i) => podControl.create(set, podFor(set, plan.create[i] as string, hash)));
+    const { errors } = await slowStartBatch(Math.min(plan.create.length, BURST), (i) => podControl.create(set, podFor(set, plan.create[i] as string, hash)));
     const deletions = await Promise.allSettled(plan.delete.slice(0, BURST).map((name) => podControl.delete(set, name)));
     const failure = aggregate([...errors, ...deletions.flatMap((d) => (d.status === "rejected" ? [d.reason] : []))]);
     if (failure) throw failure;
@@ -112,7 +112,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       ...now,
       status: { ...status, ...(now.status?.collisionCount === undefined ? {} : { collisionCount: now.status.collisionCount }) },
     });
-    await changeObject(setClient, set, next, "status").catch(unless(isNotFound));
+    await modifyIfSameUid(setClient, set, next, "status").catch(ignoreErrors(isNotFound));
   };
 
   return async (key): Promise<ReconcileResult> => {

@@ -4,12 +4,12 @@ import type { Int64 } from "../../apimachinery/int64.js";
 import { labelSelectorAsSelector } from "../../kinds/labels.js";
 import { nextRevision, sortRevisions } from "../history/history.js";
 import { dataText, patchText, templatePatch } from "../history/patch.js";
-import { addControllerIndex, claim, orphans, ownedBy } from "../runtime/adoption.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import type { ControllerRevision, DaemonSet, Pod } from "../runtime/api.js";
 import { isAlreadyExists } from "../runtime/errors.js";
 import { computeHash } from "../runtime/hash.js";
 import { controllerRef } from "../runtime/podtemplate.js";
-import { changeObject } from "../runtime/writes.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import { DAEMON_SET, REVISION_HASH } from "./nodes.js";
 
 interface DaemonSetHistory {
@@ -37,7 +37,7 @@ export class DaemonRevisions {
   async sync(set: DaemonSet, pods: () => Promise<readonly Pod[]>): Promise<DaemonSetHistory> {
     const { namespace = "", name = "", uid = "" } = set.metadata;
     const { revisions, informer } = this.deps;
-    const claimed = await claim({
+    const claimed = await claimObjects({
       owner: set,
       gvk: DAEMON_SET,
       selector: labelSelectorAsSelector(set.spec.selector),
@@ -92,7 +92,7 @@ export class DaemonRevisions {
         now.status?.collisionCount === count
           ? { ...now, status: { ...(now.status as NonNullable<DaemonSet["status"]>), collisionCount: (count ?? 0) + 1 } }
           : undefined;
-      await changeObject(this.deps.sets, set, raised, "status");
+      await modifyIfSameUid(this.deps.sets, set, raised, "status");
       throw error;
     }
   }

@@ -1,17 +1,17 @@
 /** What a DaemonSet waits for, as statements. Pure. */
 import type { DaemonSet, Pod } from "../runtime/api.js";
-import { messageOf } from "../runtime/errors.js";
+import { errorMessage } from "../runtime/errors.js";
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { quoted, say } from "../runtime/phrase.js";
+import { verbatim, say } from "../runtime/phrase.js";
 import { isPodAvailable } from "../runtime/podutil.js";
-import { unavailable, whenAccepted } from "../runtime/waiting.js";
+import { explainUnavailablePods, adviceForRejectedWrite } from "../runtime/waiting.js";
 
 /** `set` has its latest status, `pods` are its own that have not ended, `failure` is the error from making or deleting pods. */
 export function statementsOf({ metadata, spec, status }: DaemonSet, pods: readonly Pod[], failure: unknown, now: number): DecisionStatement[] {
   const about: NamedObject = { kind: "DaemonSet", namespace: metadata.namespace, name: metadata.name ?? "" };
   const wanted = status?.desiredNumberScheduled ?? 0;
   if (failure !== undefined) {
-    return [{ about, state: say`has ${pods.length} of ${wanted} pods`, because: quoted(messageOf(failure)), unblocks: whenAccepted(failure) }];
+    return [{ about, state: say`has ${pods.length} of ${wanted} pods`, because: verbatim(errorMessage(failure)), unblocks: adviceForRejectedWrite(failure) }];
   }
   if (wanted === 0) {
     const unblocks = say`a node has the labels that its pods ask for, and no taint that they do not tolerate`;
@@ -20,7 +20,7 @@ export function statementsOf({ metadata, spec, status }: DaemonSet, pods: readon
   const minReadySeconds = spec.minReadySeconds ?? 0;
   const waiting = pods.filter((pod) => !isPodAvailable(pod, minReadySeconds, now));
   if (waiting.length > 0)
-    return [{ about, state: say`has ${pods.length - waiting.length} of ${wanted} pods available`, ...unavailable(waiting, minReadySeconds) }];
+    return [{ about, state: say`has ${pods.length - waiting.length} of ${wanted} pods available`, ...explainUnavailablePods(waiting, minReadySeconds) }];
   const outdated = wanted - (status?.updatedNumberScheduled ?? 0);
   if (outdated <= 0 || spec.updateStrategy?.type !== "OnDelete") return [];
   const because = say`${outdated} of its ${wanted} pods ${outdated === 1 ? "is" : "are"} of an earlier revision`;

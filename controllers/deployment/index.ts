@@ -1,6 +1,6 @@
 import { DEPLOYMENTS, type Deployment, keyOf, PODS, type Pod, REPLICA_SETS, type ReplicaSet } from "../runtime/api.js";
-import { findController, wakesOwners } from "../runtime/dependents.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { resolveControllerRef, enqueueOwnersHandler } from "../runtime/dependents.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
 import type { Controller } from "../runtime/types.js";
 import { createReconcile } from "./reconcile.js";
@@ -15,17 +15,17 @@ export const deploymentController: Controller = {
     const sets = ctx.informers.informer<ReplicaSet>(REPLICA_SETS);
     const pods = ctx.informers.informer<Pod>(PODS);
     const reconcile = createReconcile(createReconcilerDeps(ctx, NAME, "Deployment"));
-    const queue = createQueue(ctx, { name: "deployment", workers: 5, reconcile });
+    const queue = createWorkQueue(ctx, { name: "deployment", workers: 5, reconcile });
     const look = (d: Deployment): void => queue.add(keyOf(d));
 
     const remove = [
       deployments.handle({ canWait: true, add: look, update: look }),
-      sets.handle({ canWait: true, ...wakesOwners({ owners: deployments, kind: "Deployment", selectorOf: (d) => d.spec.selector, wake: queue.add }) }),
+      sets.handle({ canWait: true, ...enqueueOwnersHandler({ owners: deployments, kind: "Deployment", selectorOf: (d) => d.spec.selector, wake: queue.add }) }),
       // Recreate waits until the last old pod is gone, and the counts of ReplicaSets do not show that.
       pods.handle({
         delete: (pod) => {
-          const set = findController(sets, "ReplicaSet", pod);
-          const d = set && findController(deployments, "Deployment", set);
+          const set = resolveControllerRef(sets, "ReplicaSet", pod);
+          const d = set && resolveControllerRef(deployments, "Deployment", set);
           if (d?.spec.strategy?.type === "Recreate") look(d);
         },
       }),

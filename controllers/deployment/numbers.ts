@@ -1,6 +1,6 @@
 /** How many pods a rollout may have, and how they are divided among the sets. Source: pkg/controller/deployment/util/deployment_util.go. */
 import type { Deployment, ReplicaSet } from "../runtime/api.js";
-import { scaled } from "../runtime/intorpercent.js";
+import { scaledValueFromIntOrPercent } from "../runtime/intorpercent.js";
 import { parseTime } from "../runtime/time.js";
 import { DESIRED_REPLICAS, MAX_REPLICAS, nonNegative } from "./annotations.js";
 
@@ -11,8 +11,8 @@ export const isRollingUpdate = (d: Deployment): boolean => d.spec.strategy?.type
 /** Surge and unavailability. When both are 0, one pod may be unavailable: otherwise the rollout could never start. */
 function fenceposts(d: Deployment): { surge: number; unavailable: number } {
   const { maxSurge, maxUnavailable } = d.spec.strategy?.rollingUpdate ?? {};
-  const surge = scaled(maxSurge, desiredReplicas(d), true);
-  const unavailable = scaled(maxUnavailable, desiredReplicas(d), false);
+  const surge = scaledValueFromIntOrPercent(maxSurge, desiredReplicas(d), true);
+  const unavailable = scaledValueFromIntOrPercent(maxUnavailable, desiredReplicas(d), false);
   return { surge, unavailable: surge === 0 && unavailable === 0 ? 1 : unavailable };
 }
 
@@ -30,7 +30,7 @@ export const totalAvailable = (sets: readonly ReplicaSet[]): number => sets.redu
 export function newSetSize(d: Deployment, total: number, current: number): number {
   const desired = desiredReplicas(d);
   if (!isRollingUpdate(d)) return desired;
-  const room = desired + scaled(d.spec.strategy?.rollingUpdate?.maxSurge, desired, true) - total;
+  const room = desired + scaledValueFromIntOrPercent(d.spec.strategy?.rollingUpdate?.maxSurge, desired, true) - total;
   return room <= 0 ? current : current + Math.min(room, desired - current);
 }
 

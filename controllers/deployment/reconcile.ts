@@ -3,14 +3,14 @@ import type { Informer, ResourceClient } from "../../client/client.js";
 import { type Int64, parseInt64 } from "../../apimachinery/int64.js";
 import { labelSelectorAsSelector } from "../../kinds/labels.js";
 import type { DeploymentCondition, DeploymentStatus } from "../../kinds/schema/api/apps.v1.js";
-import { addControllerIndex, claim, orphans, ownedBy } from "../runtime/adoption.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import { DEPLOYMENTS, type Deployment, PODS, type Pod, REPLICA_SETS, type ReplicaSet, splitKey, withGvk } from "../runtime/api.js";
-import { isAlreadyExists, isNamespaceTerminating, isNotFound, messageOf, unless } from "../runtime/errors.js";
+import { isAlreadyExists, isNamespaceTerminating, isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
 import type { DecisionStatement } from "../runtime/journal.js";
 import { controllerOf } from "../runtime/podtemplate.js";
 import { isPodTerminal } from "../runtime/podutil.js";
 import type { Reconcile, ReconcileResult } from "../runtime/types.js";
-import { changeObject } from "../runtime/writes.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import { annotationsAfterRollback, lastRevision, REVISION, ROLLBACK_TO, revisionOf } from "./annotations.js";
 import { desiredReplicas, sizeOf } from "./numbers.js";
 import {
@@ -66,7 +66,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const { namespace, name } = splitKey(key);
     const d = informer.get(namespace, name);
     if (!d) return deps.notes.state(key);
-    const own = await claim({
+    const own = await claimObjects({
       owner: d,
       gvk: DEPLOYMENT,
       selector: labelSelectorAsSelector(d.spec.selector),
@@ -83,7 +83,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     } catch (error) {
       // The Deployment was deleted during the sync.
       if (isNotFound(error) && !informer.get(namespace, name)) return;
-      deps.notes.state(key, [failed(d, messageOf(error))]);
+      deps.notes.state(key, [failed(d, errorMessage(error))]);
       throw error;
     }
   };
@@ -180,7 +180,7 @@ class Sync {
   private async cleanup(sets: Sets): Promise<void> {
     if (!hasHistoryLimit(this.d)) return;
     for (const { metadata } of planCleanup(this.d, sets)) {
-      await this.r.replicaSets.delete(metadata.namespace ?? "", metadata.name ?? "").catch(unless(isNotFound));
+      await this.r.replicaSets.delete(metadata.namespace ?? "", metadata.name ?? "").catch(ignoreErrors(isNotFound));
     }
   }
 
@@ -225,7 +225,7 @@ class Sync {
         created = existing;
       } else {
         if (!isNamespaceTerminating(error)) {
-          const message = `Failed to create new replica set "${name}": ${messageOf(error)}`;
+          const message = `Failed to create new replica set "${name}": ${errorMessage(error)}`;
           if (hasProgressDeadline(d)) {
             await this.writeCondition(condition("Progressing", "False", "ReplicaSetCreateError", message, now)).catch(() => {});
           }
@@ -310,7 +310,7 @@ class Sync {
       metadata: revision === undefined ? current.metadata : { ...current.metadata, annotations: { ...current.metadata.annotations, [REVISION]: revision } },
       status,
     });
-    await changeObject(this.r.deployments, this.d, change, "status");
+    await modifyIfSameUid(this.r.deployments, this.d, change, "status");
     this.d = change(this.d);
   }
 }

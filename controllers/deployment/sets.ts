@@ -5,7 +5,7 @@ import { withGvk } from "../runtime/api.js";
 import { computeHash } from "../runtime/hash.js";
 import { controllerRef } from "../runtime/podtemplate.js";
 import type { EventRecorder } from "../runtime/types.js";
-import { changeObject } from "../runtime/writes.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import { newSetAnnotations, nextRevision, withReplicas } from "./annotations.js";
 import { desiredReplicas, maxSurge, newSetSize, sizeOf, totalSize } from "./numbers.js";
 import { HASH_LABEL, type Scale } from "./plan.js";
@@ -57,7 +57,7 @@ export function refreshNewSet(
   const annotations = newSetAnnotations(d, set.metadata.annotations, nextRevision(oldSets));
   const minReadySeconds = d.spec.minReadySeconds ?? 0;
   if (!annotations && (set.spec.minReadySeconds ?? 0) === minReadySeconds) return undefined;
-  return changeObject(client, set, (current) => {
+  return modifyIfSameUid(client, set, (current) => {
     const { minReadySeconds: _, ...spec } = current.spec;
     return { ...current, metadata: annotated(current, annotations), spec: minReadySeconds ? { ...spec, minReadySeconds } : spec };
   });
@@ -75,7 +75,7 @@ export async function scaleSet(
   const desired = desiredReplicas(d);
   const counts = withReplicas(set.metadata.annotations, desired, desired + maxSurge(d));
   if (from === to && !counts) return undefined;
-  const scaled = await changeObject(client, set, (current) => ({ ...current, metadata: annotated(current, counts), spec: { ...current.spec, replicas: to } }));
+  const scaled = await modifyIfSameUid(client, set, (current) => ({ ...current, metadata: annotated(current, counts), spec: { ...current.spec, replicas: to } }));
   if (from !== to) {
     const message = `Scaled ${from < to ? "up" : "down"} replica set ${scaled.metadata.name} from ${from} to ${to}`;
     recorder.event(withGvk(d, DEPLOYMENT), "Normal", "ScalingReplicaSet", message);

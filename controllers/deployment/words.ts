@@ -1,8 +1,8 @@
 /** The progress of a rollout, and what it waits for, as statements. Pure. */
 import type { Deployment, ReplicaSet } from "../runtime/api.js";
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { type Phrase, quoted, say } from "../runtime/phrase.js";
-import { whenAccepted } from "../runtime/waiting.js";
+import { type Phrase, verbatim, say } from "../runtime/phrase.js";
+import { adviceForRejectedWrite } from "../runtime/waiting.js";
 import { desiredReplicas, isRollingUpdate, maxSurge, maxUnavailable, sizeOf, totalAvailable } from "./numbers.js";
 import { allOf, type Sets } from "./plan.js";
 import { findCondition, isComplete } from "./status.js";
@@ -15,8 +15,8 @@ const isShort = (set: ReplicaSet): boolean => (set.status?.availableReplicas ?? 
 export const failed = (d: Deployment, because: string): DecisionStatement => ({
   about: aboutOf(d),
   state: say`is not rolled out`,
-  because: quoted(because),
-  unblocks: whenAccepted(because),
+  because: verbatim(because),
+  unblocks: adviceForRejectedWrite(because),
 });
 
 /** `sets`: as the sync has left them. `hasOldPods`: for Recreate, whether pods of old sets still exist. */

@@ -1,10 +1,10 @@
 import { keyOf, PODS, type Pod, splitKey } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import { RESOURCE_CLAIMS, RESOURCE_SLICES, type ResourceClaim, type ResourceSlice } from "../runtime/resourceclaims.js";
 import { timestamp } from "../runtime/time.js";
 import type { Controller } from "../runtime/types.js";
-import { disruptPod } from "../runtime/writes.js";
+import { addConditionAndDeletePod } from "../runtime/writes.js";
 import { claimDeadline, isEvicting, type PoolLookup, podDeadline } from "./plan.js";
 
 const NAME = "device-taint-eviction-controller";
@@ -27,7 +27,7 @@ export const deviceTaintEvictionController: Controller = {
     const tell = ({ metadata: { namespace, name, uid } }: Pod, message: string): void =>
       recorder.event({ apiVersion: "v1", kind: "Pod", metadata: { namespace, name, uid } }, "Normal", "DeviceTaintManagerEviction", message);
 
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: NAME,
       workers: 8,
       reconcile: async (key) => {
@@ -43,7 +43,7 @@ export const deviceTaintEvictionController: Controller = {
         planned.add(uid);
         if (due > now) return { requeueAfterMs: due - now };
         tell(pod, "Marking for deletion");
-        await disruptPod(client, pod, "DeletionByDeviceTaintManager", "Device Taint manager: deleting due to NoExecute taint", timestamp(now));
+        await addConditionAndDeletePod(client, pod, "DeletionByDeviceTaintManager", "Device Taint manager: deleting due to NoExecute taint", timestamp(now));
         return undefined;
       },
     });

@@ -2,7 +2,7 @@
 import type { Device, DeviceRequestAllocationResult, DeviceToleration } from "../../kinds/schema/api/resource.v1.js";
 import type { Pod } from "../runtime/api.js";
 import { tolerates } from "../runtime/nodes.js";
-import { isFor, type ResourceClaim, type ResourceSlice, referenceOf } from "../runtime/resourceclaims.js";
+import { isClaimForPod, type ResourceClaim, type ResourceSlice, resolvePodClaim } from "../runtime/resourceclaims.js";
 import { parseTime } from "../runtime/time.js";
 
 /** The slices of a pool. */
@@ -42,9 +42,9 @@ export function claimDeadline({ status }: ResourceClaim, slicesOf: PoolLookup): 
 /** The same for a pod with a node: the earliest of the claims that are reserved for it. */
 export function podDeadline(pod: Pod, claimOf: (name: string) => ResourceClaim | undefined, slicesOf: PoolLookup): number {
   const claims = (pod.spec.resourceClaims ?? []).flatMap((entry) => {
-    const reference = referenceOf(pod, entry);
+    const reference = resolvePodClaim(pod, entry);
     const claim = typeof reference === "object" ? claimOf(reference.name) : undefined;
-    if (!claim || (typeof reference === "object" && reference.own && !isFor(pod, claim))) return [];
+    if (!claim || (typeof reference === "object" && reference.own && !isClaimForPod(pod, claim))) return [];
     return claim.status?.reservedFor?.some(({ uid }) => uid === pod.metadata.uid) ? [claim] : [];
   });
   return Math.min(...claims.map((claim) => claimDeadline(claim, slicesOf)));

@@ -3,13 +3,13 @@ import type { PodDisruptionBudgetStatus } from "../../kinds/schema/api/policy.v1
 import type { LabelSelector } from "../../kinds/validation/metadata.js";
 import { keyOf, POD_DISRUPTION_BUDGETS, PODS, type Pod, type PodDisruptionBudget, splitKey, withGvk } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
-import { isConflict, isNotFound, messageOf, unless } from "../runtime/errors.js";
+import { isConflict, isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { explainKind } from "../runtime/journal.js";
-import { indexBySelector, selectedIn } from "../runtime/selected.js";
-import { createQueue, sizeBy, stoppable } from "../runtime/queue.js";
+import { indexBySelector, listByLabels } from "../runtime/selected.js";
+import { createWorkQueue, sizeBy, stoppable } from "../runtime/queue.js";
 import type { ServedResources } from "../runtime/served.js";
-import { selectorText } from "../runtime/selectortext.js";
+import { formatLabelSelectorAsGo } from "../runtime/selectortext.js";
 import { timestamp } from "../runtime/time.js";
 import type { Controller, ReconcileResult } from "../runtime/types.js";
 import { asksControllers, disrupted, expectation, failedStatus, healthy, getDisruptionTimeout, statusOf } from "./plan.js";
@@ -45,14 +45,14 @@ export const disruptionController = (served: ServedResources): Controller => ({
     };
 
     const sync = async (budget: PodDisruptionBudget): Promise<ReconcileResult> => {
-      const own = selectedIn(pods, budget.metadata.namespace ?? "", budget.spec.selector?.matchLabels, (pod) => selects(budget, pod));
+      const own = listByLabels(pods, budget.metadata.namespace ?? "", budget.spec.selector?.matchLabels, (pod) => selects(budget, pod));
       if (own.length === 0) tell(budget, "Normal", "NoPods", "No matching pods found");
       let scale = 0;
       if (asksControllers(budget.spec)) {
         try {
           const { total, unmanaged } = await scaleOf(own);
           scale = total;
-          const selector = selectorText(budget.spec.selector as LabelSelector | undefined);
+          const selector = formatLabelSelectorAsGo(budget.spec.selector as LabelSelector | undefined);
           if (unmanaged.length > 0)
             tell(
               budget,
@@ -61,7 +61,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
               `Pods selected by this PodDisruptionBudget (selector: ${selector}) were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. To account for these pods please set ".spec.minAvailable" field of the PDB to an integer value.`,
             );
         } catch (error) {
-          tell(budget, "Warning", "CalculateExpectedPodCountFailed", `Failed to calculate the number of expected pods: ${messageOf(error)}`);
+          tell(budget, "Warning", "CalculateExpectedPodCountFailed", `Failed to calculate the number of expected pods: ${errorMessage(error)}`);
           throw error;
         }
       }
@@ -76,7 +76,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
       return gone.recheckAt === undefined ? undefined : { requeueAfterMs: gone.recheckAt - now + 1 };
     };
 
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "disruption",
       sizeOf: sizeBy(budgets, (budget) => budget.status?.expectedPods),
       reconcile: async (key) => {
@@ -88,14 +88,14 @@ export const disruptionController = (served: ServedResources): Controller => ({
         } catch (error) {
           if (isConflict(error)) throw error;
           if (isNotFound(error)) return undefined;
-          await write(budget, failedStatus(budget, messageOf(error), clock.now()));
+          await write(budget, failedStatus(budget, errorMessage(error), clock.now()));
           return undefined;
         }
       },
     });
 
     /** Pods with a DisruptionTarget condition that were not deleted. */
-    const staleQueue = createQueue(ctx, {
+    const staleQueue = createWorkQueue(ctx, {
       name: "stale-pod-disruption",
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
@@ -118,7 +118,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
                   ),
                 },
               };
-        await podClient.modify(namespace, name, change, { subresource: "status" }).catch(unless(isNotFound));
+        await podClient.modify(namespace, name, change, { subresource: "status" }).catch(ignoreErrors(isNotFound));
         return undefined;
       },
     });

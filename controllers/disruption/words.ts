@@ -1,7 +1,7 @@
 /** Why a budget allows no eviction, as statements. Pure: all facts are in its status. */
 import type { PodDisruptionBudget } from "../runtime/api.js";
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { quoted, say } from "../runtime/phrase.js";
+import { verbatim, say } from "../runtime/phrase.js";
 
 export function aboutBudget({ metadata, spec, status }: PodDisruptionBudget): DecisionStatement[] {
   if (!status || (status.disruptionsAllowed ?? 0) > 0 || metadata.deletionTimestamp) return [];
@@ -13,7 +13,7 @@ export function aboutBudget({ metadata, spec, status }: PodDisruptionBudget): De
       {
         about,
         state,
-        because: quoted(failed.message),
+        because: verbatim(failed.message),
         rule: failed.reason,
         unblocks: say`its pods belong to something that can be scaled, or it asks for a number of pods`,
       },

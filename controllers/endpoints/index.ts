@@ -1,9 +1,9 @@
 import type { Informer } from "../../client/client.js";
 import { ENDPOINTS, keyOf, PODS, SERVICES, splitKey } from "../runtime/api.js";
-import { followServices } from "../runtime/endpoints/follow.js";
-import { ENDPOINT_WEIGHT, ENDPOINTS_PATIENCE_MS, ENDPOINTS_WORTH_WAITING, hasEndpoints, podsOf, TriggerTimes } from "../runtime/endpoints/pods.js";
-import { isNamespaceTerminating, isNotFound, messageOf, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { watchServicesAndPods } from "../runtime/endpoints/follow.js";
+import { ENDPOINT_WEIGHT, ENDPOINTS_BATCH_PERIOD_MS, MIN_ENDPOINTS_TO_BATCH, hasManagedEndpoints, podsForService, TriggerTimeTracker } from "../runtime/endpoints/pods.js";
+import { isNamespaceTerminating, isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller } from "../runtime/types.js";
 import { planEndpoints } from "./plan.js";
 
@@ -18,29 +18,29 @@ export const endpointsController: Controller = {
     const services: Informer = ctx.informers.informer(SERVICES);
     const pods: Informer = ctx.informers.informer(PODS);
     const endpoints: Informer = ctx.informers.informer(ENDPOINTS);
-    const times = new TriggerTimes();
+    const times = new TriggerTimeTracker();
 
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "endpoints-controller",
       workers: 5,
-      patienceMs: ENDPOINTS_PATIENCE_MS,
-      patient: (key) => {
+      batchDelayMs: ENDPOINTS_BATCH_PERIOD_MS,
+      canDelay: (key) => {
         const { namespace, name } = splitKey(key);
         const subsets: { addresses?: unknown[] }[] = endpoints.get(namespace, name)?.subsets ?? [];
-        return subsets.reduce((n, s) => n + (s.addresses?.length ?? 0), 0) >= ENDPOINTS_WORTH_WAITING;
+        return subsets.reduce((n, s) => n + (s.addresses?.length ?? 0), 0) >= MIN_ENDPOINTS_TO_BATCH;
       },
-      sizeOf: (key) => times.countOf(key) * ENDPOINT_WEIGHT,
+      sizeOf: (key) => times.podCount(key) * ENDPOINT_WEIGHT,
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const service = services.get(namespace, name);
         const current = endpoints.get(namespace, name);
         if (!service) {
           times.forget(key);
-          if (current) await client.delete(namespace, name).catch(unless(isNotFound));
+          if (current) await client.delete(namespace, name).catch(ignoreErrors(isNotFound));
           return;
         }
-        if (!hasEndpoints(service)) return;
-        const selected = podsOf(pods, service);
+        if (!hasManagedEndpoints(service)) return;
+        const selected = podsForService(pods, service);
         const next = planEndpoints(service, selected, current, times.next(key, service, selected));
         if (!next) return;
         try {
@@ -51,14 +51,14 @@ export const endpointsController: Controller = {
           const [reason, text] = current
             ? ["FailedToUpdateEndpoint", `Failed to update endpoint ${key}`]
             : ["FailedToCreateEndpoint", `Failed to create endpoint for service ${key}`];
-          recorder.event(next, "Warning", reason, `${text}: ${messageOf(error)}`);
+          recorder.event(next, "Warning", reason, `${text}: ${errorMessage(error)}`);
           throw error;
         }
       },
     });
     let isStarting = true;
     const stops = [
-      ...followServices(services, pods, (key) => queue.add(key)),
+      ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
       endpoints.handle({
         canWait: true,
         // Endpoints whose service was deleted before a restart. Records of old leader elections have no service and stay.

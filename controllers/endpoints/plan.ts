@@ -1,13 +1,13 @@
 import type { KubeObject } from "../../kinds/object.js";
 import type { Subset, SubsetAddress, SubsetPort } from "../runtime/endpoints/hash.js";
 import {
-  belongsInEndpoints,
+  shouldPodBeInEndpoints,
   findPort,
-  hostnameIn,
-  IS_HEADLESS,
+  endpointHostname,
+  HEADLESS_SERVICE_LABEL,
   isHeadless,
   isReady,
-  LAST_CHANGE,
+  LAST_CHANGE_TRIGGER_TIME,
   podIPs,
   type ServicePort,
 } from "../runtime/endpoints/pods.js";
@@ -23,7 +23,7 @@ function addressOf(service: KubeObject, pod: KubeObject): SubsetAddress | undefi
   const family: string = service.spec?.ipFamilies?.[0] ?? (String(service.spec?.clusterIP ?? "").includes(":") ? "IPv6" : "IPv4");
   const ip = podIPs(pod).find((a) => a.includes(":") === (family === "IPv6"));
   if (!ip) return undefined;
-  const hostname = hostnameIn(pod, service);
+  const hostname = endpointHostname(pod, service);
   const { namespace, name, uid } = pod.metadata;
   return { ip, ...(hostname ? { hostname } : {}), nodeName: pod.spec?.nodeName ?? "", targetRef: { kind: "Pod", namespace, name, uid } };
 }
@@ -33,7 +33,7 @@ export function subsetsFor(service: KubeObject, pods: readonly KubeObject[]): Su
   const tolerant = service.spec?.publishNotReadyAddresses === true;
   const subsets: Subset[] = [];
   for (const pod of pods) {
-    if (!belongsInEndpoints(pod, tolerant)) continue;
+    if (!shouldPodBeInEndpoints(pod, tolerant)) continue;
     const address = addressOf(service, pod);
     if (!address) continue;
     const add = (ports: SubsetPort[]): void => {
@@ -80,7 +80,7 @@ export function truncate(subsets: readonly Subset[], max = MAX_ADDRESSES): reado
 
 function labelsAreCorrect(labels: Readonly<Record<string, string>>, service: Readonly<Record<string, string>>): boolean {
   if (labels[MANAGED_BY] !== CONTROLLER_NAME) return false;
-  const own = Object.keys(labels).filter((k) => k !== IS_HEADLESS && k !== MANAGED_BY);
+  const own = Object.keys(labels).filter((k) => k !== HEADLESS_SERVICE_LABEL && k !== MANAGED_BY);
   return own.length === Object.keys(service).length && own.every((k) => labels[k] === service[k]);
 }
 
@@ -119,16 +119,16 @@ export function planEndpoints(
     return undefined;
   }
   const fitting = truncate(subsets);
-  const { [LAST_CHANGE]: _, [OVER_CAPACITY]: __, ...rest } = current?.metadata.annotations ?? {};
-  const annotations = { ...rest, ...(fitting === subsets ? {} : { [OVER_CAPACITY]: "truncated" }), ...(time ? { [LAST_CHANGE]: time } : {}) };
-  const { [IS_HEADLESS]: ___, ...labels } = own;
+  const { [LAST_CHANGE_TRIGGER_TIME]: _, [OVER_CAPACITY]: __, ...rest } = current?.metadata.annotations ?? {};
+  const annotations = { ...rest, ...(fitting === subsets ? {} : { [OVER_CAPACITY]: "truncated" }), ...(time ? { [LAST_CHANGE_TRIGGER_TIME]: time } : {}) };
+  const { [HEADLESS_SERVICE_LABEL]: ___, ...labels } = own;
   const { annotations: ____, ...metadata } = current?.metadata ?? { name: service.metadata.name, namespace: service.metadata.namespace };
   return {
     apiVersion: "v1",
     kind: "Endpoints",
     metadata: {
       ...metadata,
-      labels: { ...labels, ...(isHeadless(service) ? { [IS_HEADLESS]: "" } : {}), [MANAGED_BY]: CONTROLLER_NAME },
+      labels: { ...labels, ...(isHeadless(service) ? { [HEADLESS_SERVICE_LABEL]: "" } : {}), [MANAGED_BY]: CONTROLLER_NAME },
       ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
     },
     ...(fitting.length > 0 ? { subsets: fitting } : {}),

@@ -1,9 +1,9 @@
 import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
-import { followServices } from "../runtime/endpoints/follow.js";
-import { ENDPOINT_WEIGHT, ENDPOINTS_PATIENCE_MS, ENDPOINTS_WORTH_WAITING, hasEndpoints, podsOf, TriggerTimes } from "../runtime/endpoints/pods.js";
-import { isNamespaceTerminating, isNotFound, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { watchServicesAndPods } from "../runtime/endpoints/follow.js";
+import { ENDPOINT_WEIGHT, ENDPOINTS_BATCH_PERIOD_MS, MIN_ENDPOINTS_TO_BATCH, hasManagedEndpoints, podsForService, TriggerTimeTracker } from "../runtime/endpoints/pods.js";
+import { isNamespaceTerminating, isNotFound, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller } from "../runtime/types.js";
 import { hasHintsByTopology } from "./hints.js";
 import { CONTROLLER_NAME, planSlices } from "./plan.js";
@@ -37,7 +37,7 @@ export const endpointSliceController: Controller = {
     const zones = followZones(nodes, () => {
       for (const [key, state] of hinted) if (state.isOverloaded(zones.shares())) queue.add(key);
     });
-    const times = new TriggerTimes();
+    const times = new TriggerTimeTracker();
     /** Slices that the controller is writing now: the next event of each comes from that write. Source: k8s.io/endpointslice/util EndpointSliceTracker. */
     const writing = new Set<string>();
     const write = async (slice: EndpointSlice, act: () => Promise<unknown>): Promise<void> => {
@@ -57,8 +57,8 @@ export const endpointSliceController: Controller = {
         hinted.delete(key);
         return;
       }
-      if (!hasEndpoints(service)) return;
-      const selected = podsOf(pods, service);
+      if (!hasManagedEndpoints(service)) return;
+      const selected = podsForService(pods, service);
       const existing = slices.byIndex(SERVICE_INDEX, key).filter((s) => !s.metadata.deletionTimestamp);
       const time = times.next(key, service, selected);
       const hints = hinted.get(key) ?? new HintState(ctx.goesOn && hasHintsByTopology(service, existing));
@@ -68,7 +68,7 @@ export const endpointSliceController: Controller = {
         await Promise.all([
           ...create.map((s) => client.create(namespace, withTriggerTime(s, time))),
           ...plan.update.map((s) => write(s, () => client.update(namespace, withTriggerTime(s, time)))),
-          ...plan.delete.map((s) => write(s, () => client.delete(namespace, s.metadata.name ?? "")).catch(unless(isNotFound))),
+          ...plan.delete.map((s) => write(s, () => client.delete(namespace, s.metadata.name ?? "")).catch(ignoreErrors(isNotFound))),
         ]);
       } catch (error) {
         // No slices can be made in this namespace any more, and none are needed.
@@ -86,12 +86,12 @@ export const endpointSliceController: Controller = {
       }
     };
 
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "endpointslice-controller",
       workers: 5,
-      patienceMs: ENDPOINTS_PATIENCE_MS,
-      patient: (key) => slices.byIndex(SERVICE_INDEX, key).reduce((n, s) => n + (s.endpoints?.length ?? 0), 0) >= ENDPOINTS_WORTH_WAITING,
-      sizeOf: (key) => times.countOf(key) * ENDPOINT_WEIGHT,
+      batchDelayMs: ENDPOINTS_BATCH_PERIOD_MS,
+      canDelay: (key) => slices.byIndex(SERVICE_INDEX, key).reduce((n, s) => n + (s.endpoints?.length ?? 0), 0) >= MIN_ENDPOINTS_TO_BATCH,
+      sizeOf: (key) => times.podCount(key) * ENDPOINT_WEIGHT,
       reconcile: sync,
     });
     const sliceMoved = (slice: KubeObject): void => {
@@ -101,11 +101,11 @@ export const endpointSliceController: Controller = {
       ctx.journal.source("endpoint-slice-controller", ({ kind, namespace = "", name }) => {
         const service = kind === "Service" ? services.get(namespace, name) : undefined;
         if (!service) return [];
-        const selected = hasEndpoints(service) ? podsOf(pods, service) : [];
+        const selected = hasManagedEndpoints(service) ? podsForService(pods, service) : [];
         const byHand = slices.list(namespace).some((s) => s.metadata.labels?.[SERVICE_NAME] === name && (s.endpoints?.length ?? 0) > 0);
         return aboutService(service, selected, byHand);
       }),
-      ...followServices(services, pods, (key) => queue.add(key)),
+      ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
       slices.handle({
         update: (slice, old) => {
           if (writing.delete(keyOf(slice))) return;

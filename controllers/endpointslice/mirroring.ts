@@ -1,7 +1,7 @@
 import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
-import { isNamespaceTerminating, isNotFound, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { isNamespaceTerminating, isNotFound, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller } from "../runtime/types.js";
 import { MIRRORING_NAME, planMirror } from "./mirrorplan.js";
 import { type EndpointSlice, MANAGED_BY, serviceOf } from "./slices.js";
@@ -28,7 +28,7 @@ export const endpointSliceMirroringController: Controller = {
     const slices: Informer<EndpointSlice> = ctx.informers.informer<EndpointSlice>(ENDPOINT_SLICES);
     slices.addIndex(INDEX, (slice) => (mine(slice) ? [serviceOf(slice)] : []));
 
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "endpointslice-mirroring-controller",
       workers: 5,
       reconcile: async (key) => {
@@ -43,8 +43,8 @@ export const endpointSliceMirroringController: Controller = {
         await Promise.all([
           ...(source?.metadata.deletionTimestamp ? [] : plan.create.map((s) => client.create(namespace, s))),
           ...plan.update.map((s) => client.update(namespace, s)),
-          ...plan.delete.map((s) => client.delete(namespace, s.metadata.name ?? "").catch(unless(isNotFound))),
-        ]).catch(unless(isNamespaceTerminating));
+          ...plan.delete.map((s) => client.delete(namespace, s.metadata.name ?? "").catch(ignoreErrors(isNotFound))),
+        ]).catch(ignoreErrors(isNamespaceTerminating));
       },
     });
     const serviceMoved = (service: KubeObject): void => {

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../kinds/object.js";
 import type { SlicePort, Subset, SubsetAddress } from "../runtime/endpoints/hash.js";
-import { LAST_CHANGE } from "../runtime/endpoints/pods.js";
+import { LAST_CHANGE_TRIGGER_TIME } from "../runtime/endpoints/pods.js";
 import { repackSubsets } from "../runtime/endpoints/repack.js";
 import {
   type AddressType,
@@ -130,13 +130,13 @@ function isCurrent(slice: EndpointSlice, endpoints: KubeObject, group: EndpointG
       return wanted !== undefined && sameEndpoint(wanted, e);
     }) &&
     sameMap(endpoints.metadata.labels ?? {}, without(slice.metadata.labels, MANAGED_BY, SERVICE_NAME)) &&
-    sameMap(without(endpoints.metadata.annotations, LAST_CHANGE, LAST_APPLIED), slice.metadata.annotations ?? {})
+    sameMap(without(endpoints.metadata.annotations, LAST_CHANGE_TRIGGER_TIME, LAST_APPLIED), slice.metadata.annotations ?? {})
   );
 }
 
 function mirrorSlice(endpoints: KubeObject, group: EndpointGroup, old: EndpointSlice | undefined): EndpointSlice {
   const { name: source = "", namespace, uid = "" } = endpoints.metadata;
-  const annotations = without(endpoints.metadata.annotations, LAST_CHANGE, LAST_APPLIED);
+  const annotations = without(endpoints.metadata.annotations, LAST_CHANGE_TRIGGER_TIME, LAST_APPLIED);
   return {
     apiVersion: "discovery.k8s.io/v1",
     kind: "EndpointSlice",

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../kinds/object.js";
 import type { SlicePort } from "../runtime/endpoints/hash.js";
-import { belongsInEndpoints, findPort, hostnameIn, isReady, podIPs, type ServicePort } from "../runtime/endpoints/pods.js";
+import { shouldPodBeInEndpoints, findPort, endpointHostname, isReady, podIPs, type ServicePort } from "../runtime/endpoints/pods.js";
 import { withHints } from "./hints.js";
 import {
   type AddressType,
@@ -48,7 +48,7 @@ export function podEndpoint(pod: KubeObject, node: KubeObject | undefined, servi
   const serving = isReady(pod);
   const terminating = pod.metadata.deletionTimestamp !== undefined;
   const zone = node && zoneOf(node);
-  const hostname = hostnameIn(pod, service);
+  const hostname = endpointHostname(pod, service);
   return {
     addresses: podIPs(pod).filter((ip) => ip.includes(":") === (addressType === "IPv6")),
     // A terminating pod is never ready, unless the service publishes unready pods.
@@ -111,7 +111,7 @@ function planAddressType(input: SlicePlanInput, type: AddressType, errors: strin
   }
   const desired = new Map<string, { ports: SlicePort[]; endpoints: Map<string, Endpoint> }>();
   for (const pod of input.pods) {
-    if (!belongsInEndpoints(pod, true)) continue;
+    if (!shouldPodBeInEndpoints(pod, true)) continue;
     const ports = podPorts(service, pod);
     const key = portsKey(ports);
     let group = desired.get(key);

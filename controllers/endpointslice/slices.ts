@@ -1,6 +1,6 @@
 import type { KubeObject, ObjectMeta } from "../../kinds/object.js";
-import { byHash, dumpSlicePort, type SlicePort } from "../runtime/endpoints/hash.js";
-import { IS_HEADLESS, isHeadless, LAST_CHANGE } from "../runtime/endpoints/pods.js";
+import { sortByHash, dumpSlicePort, type SlicePort } from "../runtime/endpoints/hash.js";
+import { HEADLESS_SERVICE_LABEL, isHeadless, LAST_CHANGE_TRIGGER_TIME } from "../runtime/endpoints/pods.js";
 
 /** discovery/v1 Endpoint. */
 export interface Endpoint {
@@ -33,7 +33,7 @@ export interface SliceChanges {
 
 export const SERVICE_NAME = "kubernetes.io/service-name";
 export const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
-const RESERVED = new Set([SERVICE_NAME, MANAGED_BY, IS_HEADLESS]);
+const RESERVED = new Set([SERVICE_NAME, MANAGED_BY, HEADLESS_SERVICE_LABEL]);
 
 /** The key of the Service that a slice belongs to. */
 export const serviceOf = ({ metadata: { namespace, labels } }: KubeObject): string => `${namespace}/${labels?.[SERVICE_NAME] ?? ""}`;
@@ -42,7 +42,7 @@ export const orNull = <T>(list: readonly T[]): T[] | null => (list.length > 0 ? 
 export const endpointsOf = (slice: EndpointSlice): readonly Endpoint[] => slice.endpoints ?? [];
 
 /** Sorts ports as upstream does for the key of a port map. Source: NewPortMapKey. */
-export const sortPorts = (ports: readonly SlicePort[]): SlicePort[] => byHash(ports, dumpSlicePort);
+export const sortPorts = (ports: readonly SlicePort[]): SlicePort[] => sortByHash(ports, dumpSlicePort);
 export const portsKey = (ports: readonly SlicePort[] | null | undefined): string =>
   sortPorts(ports ?? [])
     .map(dumpSlicePort)
@@ -77,7 +77,7 @@ const unreserved = (labels: Readonly<Record<string, string>> | undefined): Recor
 /** The labels of a service's slices, and whether `slice` lacks some of the service's own (setEndpointSliceLabels). */
 export function sliceLabels(slice: EndpointSlice | undefined, service: KubeObject, manager: string): { labels: Record<string, string>; moved: boolean } {
   const own = unreserved(service.metadata.labels);
-  const labels = { ...own, ...(isHeadless(service) ? { [IS_HEADLESS]: "" } : {}), [SERVICE_NAME]: service.metadata.name ?? "", [MANAGED_BY]: manager };
+  const labels = { ...own, ...(isHeadless(service) ? { [HEADLESS_SERVICE_LABEL]: "" } : {}), [SERVICE_NAME]: service.metadata.name ?? "", [MANAGED_BY]: manager };
   return { labels, moved: slice === undefined || !sameMap(unreserved(slice.metadata.labels), own) };
 }
 
@@ -104,8 +104,8 @@ export const ownedBy = (slice: EndpointSlice, service: KubeObject): boolean =>
 
 /** The slice with the trigger time, or without one (addTriggerTimeAnnotation). */
 export function withTriggerTime(slice: EndpointSlice, time: string | undefined): EndpointSlice {
-  const { [LAST_CHANGE]: _, ...rest } = slice.metadata.annotations ?? {};
-  const annotations = time ? { ...rest, [LAST_CHANGE]: time } : rest;
+  const { [LAST_CHANGE_TRIGGER_TIME]: _, ...rest } = slice.metadata.annotations ?? {};
+  const annotations = time ? { ...rest, [LAST_CHANGE_TRIGGER_TIME]: time } : rest;
   const { annotations: __, ...metadata } = slice.metadata;
   return { ...slice, metadata: Object.keys(annotations).length > 0 ? { ...metadata, annotations } : metadata };
 }

@@ -1,6 +1,6 @@
 /** Why a service has no endpoints, as statements. Pure. */
 import type { KubeObject } from "../../kinds/object.js";
-import { belongsInEndpoints, isReady } from "../runtime/endpoints/pods.js";
+import { shouldPodBeInEndpoints, isReady } from "../runtime/endpoints/pods.js";
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
 import { say } from "../runtime/phrase.js";
 
@@ -35,7 +35,7 @@ export function aboutService(service: KubeObject, selected: readonly KubeObject[
     return [{ about, state, because: say`no pod has its labels: ${told}`, rule: "spec.selector", unblocks: say`a pod with these labels is created` }];
   if (
     selected.some(
-      (pod) => belongsInEndpoints(pod, true) && (service.spec?.publishNotReadyAddresses === true || (isReady(pod) && !pod.metadata.deletionTimestamp)),
+      (pod) => shouldPodBeInEndpoints(pod, true) && (service.spec?.publishNotReadyAddresses === true || (isReady(pod) && !pod.metadata.deletionTimestamp)),
     )
   )
     return [];

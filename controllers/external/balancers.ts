@@ -4,10 +4,10 @@ import { keyOf, NODES, SERVICES, splitKey } from "../runtime/api.js";
 import { exponentialBackoff } from "../runtime/backoff.js";
 import { controllerClient } from "../runtime/context.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
-import { isNotFound, messageOf, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller } from "../runtime/types.js";
-import { changeObject } from "../runtime/writes.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import { REGION } from "../../kinds/core/node/labels.js";
 import { addressesOf, balancerAddresses, CLEANUP, concernsBalancer, hasCleanup, isBalanced, neededStep } from "./plan.js";
 import { refusedBalancer } from "./words.js";
@@ -38,7 +38,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
 
     const ensure = async (service: KubeObject, tell: (reason: string, message: string, type?: "Warning") => void): Promise<void> => {
       tell("EnsuringLoadBalancer", "Ensuring load balancer");
-      await changeObject(client, service, (now) =>
+      await modifyIfSameUid(client, service, (now) =>
         hasCleanup(now) ? undefined : { ...now, metadata: { ...now.metadata, finalizers: [...(now.metadata.finalizers ?? []), CLEANUP] } },
       );
       const behind = balanced();
@@ -51,22 +51,22 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
       if (typeof found === "string") throw new Error(`failed to ensure load balancer: ${found}`);
       tell("EnsuredLoadBalancer", "Ensured load balancer");
       if (present.length === 0)
-        await changeObject(client, service, (now) => ({ ...now, status: { ...now.status, loadBalancer: { ingress: found } } }), "status");
+        await modifyIfSameUid(client, service, (now) => ({ ...now, status: { ...now.status, loadBalancer: { ingress: found } } }), "status");
     };
 
     const remove = async (service: KubeObject, tell: (reason: string, message: string) => void): Promise<void> => {
       tell("DeletingLoadBalancer", "Deleting load balancer");
       hosts.delete(keyOf(service));
-      await changeObject(client, service, ({ metadata, ...now }) => ({
+      await modifyIfSameUid(client, service, ({ metadata, ...now }) => ({
         ...now,
         metadata: { ...metadata, finalizers: metadata.finalizers?.filter((name) => name !== CLEANUP) },
       }));
       tell("DeletedLoadBalancer", "Deleted load balancer");
       if (addressesOf(service).length > 0 && !service.metadata.deletionTimestamp)
-        await changeObject(client, service, (now) => ({ ...now, status: { ...now.status, loadBalancer: {} } }), "status");
+        await modifyIfSameUid(client, service, (now) => ({ ...now, status: { ...now.status, loadBalancer: {} } }), "status");
     };
 
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "service-lb-controller",
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
@@ -76,10 +76,10 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         const tell = (reason: string, message: string, type: "Normal" | "Warning" = "Normal"): void =>
           recorder.event({ apiVersion: "v1", kind: "Service", ...service }, type, reason, message);
         try {
-          await (step === "ensure" ? ensure : remove)(service, tell).catch(unless(isNotFound));
+          await (step === "ensure" ? ensure : remove)(service, tell).catch(ignoreErrors(isNotFound));
         } catch (error) {
-          notes.state(key, [refusedBalancer(service, messageOf(error))]);
-          tell("SyncLoadBalancerFailed", `Error syncing load balancer: ${messageOf(error)}`, "Warning");
+          notes.state(key, [refusedBalancer(service, errorMessage(error))]);
+          tell("SyncLoadBalancerFailed", `Error syncing load balancer: ${errorMessage(error)}`, "Warning");
           return { requeueAfterMs: backoff.next(key), periodic: "periodic" };
         }
         backoff.forget(key);

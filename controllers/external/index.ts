@@ -1,5 +1,5 @@
 import type { Ingress } from "../../kinds/schema/api/networking.v1.js";
-import type { As, KubeObject } from "../runtime/api.js";
+import type { WithObjectMeta, KubeObject } from "../runtime/api.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import type { Controller } from "../runtime/types.js";
 import { hasBalancers } from "./plan.js";
@@ -16,7 +16,7 @@ export const createExternalAddresses = (environment: ClusterEnvironment): Contro
   name: "external-addresses",
   start(ctx) {
     const services = ctx.informers.informer<KubeObject>(SERVICES);
-    const ingresses = ctx.informers.informer<As<Ingress>>(INGRESSES);
+    const ingresses = ctx.informers.informer<WithObjectMeta<Ingress>>(INGRESSES);
     const stop = ctx.journal.source("mockube", ({ kind, namespace = "", name }) => {
       const service = kind === "Service" ? services.get(namespace, name) : undefined;
       const ingress = kind === "Ingress" ? ingresses.get(namespace, name) : undefined;

@@ -1,8 +1,8 @@
 /** What objects wait for that an external component provides in a real cluster, as statements. Pure. */
 import type { Ingress, IngressBackend } from "../../kinds/schema/api/networking.v1.js";
-import type { As, KubeObject } from "../runtime/api.js";
+import type { WithObjectMeta, KubeObject } from "../runtime/api.js";
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { type Phrase, quoted, say } from "../runtime/phrase.js";
+import { type Phrase, verbatim, say } from "../runtime/phrase.js";
 
 const STATE = say`has no external address`;
 
@@ -10,7 +10,7 @@ const STATE = say`has no external address`;
 const byHand = ({ kind, namespace, name }: NamedObject): Phrase =>
   say`somebody sets one: kubectl patch ${kind.toLowerCase()} ${name} -n ${namespace} --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'`;
 
-const hasAddress = (object: KubeObject | As<Ingress>): boolean => (object.status?.loadBalancer?.ingress ?? []).length > 0;
+const hasAddress = (object: KubeObject | WithObjectMeta<Ingress>): boolean => (object.status?.loadBalancer?.ingress ?? []).length > 0;
 
 const aboutService = ({ metadata }: KubeObject): NamedObject => ({ kind: "Service", namespace: metadata.namespace, name: metadata.name ?? "" });
 
@@ -31,18 +31,18 @@ export function aboutLoadBalancer(service: KubeObject, isCloud: boolean): Decisi
 export const refusedBalancer = (service: KubeObject, because: string): DecisionStatement => ({
   about: aboutService(service),
   state: STATE,
-  because: quoted(because),
+  because: verbatim(because),
   rule: "SyncLoadBalancerFailed",
   unblocks: say`the Service is changed`,
 });
 
-const backendsOf = ({ spec }: As<Ingress>): IngressBackend[] => [
+const backendsOf = ({ spec }: WithObjectMeta<Ingress>): IngressBackend[] => [
   ...(spec?.defaultBackend ? [spec.defaultBackend] : []),
   ...(spec?.rules ?? []).flatMap((rule) => (rule.http?.paths ?? []).map((path) => path.backend)),
 ];
 
 /** `hasService`: whether a service of that name is in its namespace. */
-export function aboutIngress(ingress: As<Ingress>, hasService: (name: string) => boolean): DecisionStatement[] {
+export function aboutIngress(ingress: WithObjectMeta<Ingress>, hasService: (name: string) => boolean): DecisionStatement[] {
   if (ingress.metadata.deletionTimestamp) return [];
   const about: NamedObject = { kind: "Ingress", namespace: ingress.metadata.namespace, name: ingress.metadata.name ?? "" };
   const missing = [...new Set(backendsOf(ingress).flatMap(({ service }) => (service && !hasService(service.name) ? [service.name] : [])))];

@@ -1,8 +1,8 @@
 import type { ResourceClient, ResourceRef } from "../../client/client.js";
 import { danglingCondition } from "../../kinds/flowcontrol/dangling.js";
 import type { KubeObject } from "../../kinds/object.js";
-import { isAlreadyExists, isConflict, isNotFound, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { isAlreadyExists, isConflict, isNotFound, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
 import { planUpkeep } from "./plan.js";
 
@@ -33,18 +33,18 @@ export const flowControlController: Controller = {
       const condition = danglingCondition(schema, levels.get("", schema.spec?.priorityLevelConfiguration?.name ?? "") !== undefined, ctx.clock.now());
       if (schema.status?.conditions?.includes(condition)) return;
       const patch = { apiVersion: `${GROUP}/v1`, kind: "FlowSchema", metadata: { name }, status: { conditions: [condition] } };
-      await consumer.patch("", name, "application/apply-patch+yaml", patch, { subresource: "status", force: true }).catch(unless(isNotFound));
+      await consumer.patch("", name, "application/apply-patch+yaml", patch, { subresource: "status", force: true }).catch(ignoreErrors(isNotFound));
     }
 
     async function keepUp(client: ResourceClient, kind: "FlowSchema" | "PriorityLevelConfiguration", objects: readonly KubeObject[]): Promise<void> {
       for (const step of planUpkeep(kind, objects)) {
-        if (step.action === "create") await client.create("", step.object).catch(unless(isAlreadyExists));
-        else if (step.action === "update") await client.update("", step.object).catch(unless(isConflict, isNotFound));
-        else await client.delete("", step.name).catch(unless(isNotFound));
+        if (step.action === "create") await client.create("", step.object).catch(ignoreErrors(isAlreadyExists));
+        else if (step.action === "update") await client.update("", step.object).catch(ignoreErrors(isConflict, isNotFound));
+        else await client.delete("", step.name).catch(ignoreErrors(isNotFound));
       }
     }
 
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "api-priority-and-fairness",
       reconcile: async (key) => {
         if (key !== UPKEEP) return judge(key);

@@ -1,10 +1,10 @@
 import type { Informer, ResourceRef } from "../../client/client.js";
 import { groupOf } from "../../kinds/kind.js";
 import type { KubeObject, OwnerReference } from "../../kinds/object.js";
-import { isConflict, isNotFound, unless } from "../runtime/errors.js";
+import { isConflict, isNotFound, ignoreErrors } from "../runtime/errors.js";
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { createQueue } from "../runtime/queue.js";
-import { type FollowedResource, idOf, type ServedResources, unfollowOthers } from "../runtime/served.js";
+import { createWorkQueue } from "../runtime/queue.js";
+import { type WatchedResource, groupResourceKey, type ServedResources, syncWatchedResources } from "../runtime/served.js";
 import type { Controller, ControllerContext, ReconcileResult, RunningController } from "../runtime/types.js";
 import { Graph, type GraphKey, parsePlace, placeKey } from "./graph.js";
 import {
@@ -29,7 +29,7 @@ export function createGarbageCollector(resources: ServedResources): Controller {
   return { name: "garbage-collector", readsAll: true, start: (ctx) => new GarbageCollector(ctx, resources) };
 }
 
-interface ResourceMonitor extends FollowedResource {
+interface ResourceMonitor extends WatchedResource {
   readonly informer: Informer;
   stop: () => void;
 }
@@ -50,7 +50,7 @@ class GarbageCollector implements RunningController {
   ) {
     this.client = ctx.client.as(USER, "kube-controller-manager");
     this.recorder = ctx.recorder("garbage-collector-controller");
-    this.queue = createQueue(ctx, { name: "garbage-collector", workers: 64, reconcile: (key) => this.reconcile(parsePlace(key)) });
+    this.queue = createWorkQueue(ctx, { name: "garbage-collector", workers: 64, reconcile: (key) => this.reconcile(parsePlace(key)) });
     this.unasked = ctx.journal.source("garbage-collector-controller", (object) => this.why(object));
     this.follow();
     this.unsubscribe = resources.onChange?.(() => {
@@ -72,15 +72,15 @@ class GarbageCollector implements RunningController {
   /** Starts to watch new resources, and returns them. */
   private follow(): ResourceMonitor[] {
     const wanted = this.resources.list().filter((r) => !ignored(r));
-    const added = unfollowOthers(this.followed, wanted).map((resource): ResourceMonitor => {
+    const added = syncWatchedResources(this.followed, wanted).map((resource): ResourceMonitor => {
       const f: ResourceMonitor = { resource, informer: this.ctx.informers.informer(resource), stop: () => {} };
-      this.followed.set(idOf(resource), f);
+      this.followed.set(groupResourceKey(resource), f);
       this.byKind.set(`${resource.group}/${resource.kind}`, f);
       return f;
     });
     // All informers must be known before the first object is judged: otherwise owners of kinds later in the list would seem absent.
     for (const f of added) {
-      const id = idOf(f.resource);
+      const id = groupResourceKey(f.resource);
       const unhandle = f.informer.handle(
         {
           add: (o) => this.added(id, o),
@@ -132,7 +132,7 @@ class GarbageCollector implements RunningController {
     const at = f.resource.namespaced ? namespace : "";
     const object = f.informer.get(at, ref.name);
     if (object?.metadata.uid !== ref.uid) return { owner: { is: "absent" } };
-    return { owner: { is: "there", object: object as KubeObject }, place: { resource: idOf(f.resource), namespace: at, name: ref.name } };
+    return { owner: { is: "there", object: object as KubeObject }, place: { resource: groupResourceKey(f.resource), namespace: at, name: ref.name } };
   }
 
   private added(resource: string, o: KubeObject): void {
@@ -198,7 +198,7 @@ class GarbageCollector implements RunningController {
       object,
       owners.flatMap(([ref, owner]) => (owner.is === "absent" ? [ref] : [])),
     );
-    await this.act(place, object, decision, places).catch(unless(isNotFound));
+    await this.act(place, object, decision, places).catch(ignoreErrors(isNotFound));
   }
 
   private async act(place: GraphKey, object: KubeObject, decision: GarbageDecision, dependents: readonly GraphKey[]): Promise<void> {
@@ -228,7 +228,7 @@ class GarbageCollector implements RunningController {
   private async change(place: GraphKey, uid: string | undefined, change: (o: KubeObject) => KubeObject | undefined): Promise<void> {
     await this.resource(place)
       .modify(place.namespace, place.name, (o) => (uid === undefined || o.metadata.uid === uid ? change(o) : undefined))
-      .catch(unless(isNotFound));
+      .catch(ignoreErrors(isNotFound));
   }
 
   private dropReferences(place: GraphKey, uids: readonly string[], uid?: string): Promise<void> {

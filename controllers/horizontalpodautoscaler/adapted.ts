@@ -5,8 +5,8 @@
 import { labelSelectorAsSelector } from "../../kinds/labels.js";
 import { formatQuantity, quantityMilliValue } from "../../apimachinery/quantity.js";
 import type { MetricSpec } from "../../kinds/schema/api/autoscaling.v2.js";
-import { messageOf } from "../runtime/errors.js";
-import { selectorText } from "../runtime/selectortext.js";
+import { errorMessage } from "../runtime/errors.js";
+import { formatLabelSelectorAsGo } from "../runtime/selectortext.js";
 import { byAverage, byShare, byValue } from "./calculator.js";
 import type { MetricsContext, MetricFailure, MetricProposal } from "./metrics.js";
 import type { AutoscalerSample } from "./samples.js";
@@ -42,7 +42,7 @@ function within<T>(words: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    throw new Error(`${words}${messageOf(error)}`);
+    throw new Error(`${words}${errorMessage(error)}`);
   }
 }
 
@@ -51,7 +51,7 @@ function attempt(reason: string, told: string, propose: () => MetricProposal): M
   try {
     return propose();
   } catch (error) {
-    return { reason, message: messageOf(error), error: `${told}${messageOf(error)}` };
+    return { reason, message: errorMessage(error), error: `${told}${errorMessage(error)}` };
   }
 }
 
@@ -89,7 +89,7 @@ export function ofObject(
     }
     const { replicas, average } = byShare(known.running ?? known.replicas, known.tolerances, reading.value, quantityMilliValue(averageValue));
     // upstream uses this name too
-    return { replicas, name: `external metric ${metric.name}(${selectorText(metric.selector)})`, status: statusOf({ averageValue: milli(average) }) };
+    return { replicas, name: `external metric ${metric.name}(${formatLabelSelectorAsGo(metric.selector)})`, status: statusOf({ averageValue: milli(average) }) };
   });
 }
 
@@ -100,11 +100,11 @@ export function ofExternal({ metric, target }: NonNullable<MetricSpec["external"
   return attempt("FailedGetExternalMetric", `failed to get ${name} external metric value: ${what}`, () => {
     if (what === "") throw new Error("invalid external metric source: neither a value target nor an average value target was set");
     labelSelectorAsSelector(selector);
-    const readings = within(`unable to get external metric ${known.namespace}/${name}/${selectorText(selector)}: `, () =>
+    const readings = within(`unable to get external metric ${known.namespace}/${name}/${formatLabelSelectorAsGo(selector)}: `, () =>
       readingsOf(answer ?? notServed(`${name}.external.metrics.k8s.io`), "external"),
     );
     const sum = readings.reduce((all, one) => all + one.value, 0);
-    const called = `external metric ${name}(${selectorText(selector)})`;
+    const called = `external metric ${name}(${formatLabelSelectorAsGo(selector)})`;
     const statusOf = (current: object): MetricProposal["status"] => ({ type: "External", external: { metric, current } });
     if (averageValue === undefined)
       return { replicas: byValue(known, sum, quantityMilliValue(value ?? "0")), name: called, status: statusOf({ value: milli(sum) }) };

@@ -9,7 +9,7 @@ import { labelSelectorAsSelector } from "../../kinds/labels.js";
 import { quantityMilliValue } from "../../apimachinery/quantity.js";
 import type { CrossVersionObjectReference, MetricIdentifier, MetricSpec } from "../../kinds/schema/api/autoscaling.v2.js";
 import { API_SERVICES } from "../runtime/api.js";
-import { messageOf } from "../runtime/errors.js";
+import { errorMessage } from "../runtime/errors.js";
 import type { ServedResources } from "../runtime/served.js";
 import type { AdapterResponse, AdapterResponses, MetricReading } from "./adapted.js";
 
@@ -131,7 +131,7 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
         const readings = await asked(spec);
         if (readings) answers.set(spec, readings);
       } catch (error) {
-        answers.set(spec, messageOf(error));
+        answers.set(spec, errorMessage(error));
       }
     };
     await Promise.all(metrics.map(answer));

@@ -1,7 +1,7 @@
 import { keyOf, type Pod, PODS, SERVICES } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
 import { explainKind } from "../runtime/journal.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { ServedResources } from "../runtime/served.js";
 import type { Controller } from "../runtime/types.js";
 import { type AskServer, createAdapters } from "./adapters.js";
@@ -28,7 +28,7 @@ export const horizontalPodAutoscalerController = (served: ServedResources, askSe
       clock: ctx.clock,
       recorder: ctx.recorder("horizontal-pod-autoscaler"),
     });
-    const queue = createQueue(ctx, { name: "horizontal-pod-autoscaler", workers: 5, reconcile });
+    const queue = createWorkQueue(ctx, { name: "horizontal-pod-autoscaler", workers: 5, reconcile });
     // a change takes effect at the next sync
     const later = (hpa: Autoscaler): void => queue.addAfter(keyOf(hpa), SYNC_MS, "scheduled");
     const off = autoscalers.handle({ add: later, update: later, delete: (hpa) => forget(keyOf(hpa)) });

@@ -5,8 +5,8 @@
 import { formatQuantity, quantityMilliValue } from "../../apimachinery/quantity.js";
 import type { MetricSpec, MetricStatus } from "../../kinds/schema/api/autoscaling.v2.js";
 import type { PodMetrics } from "../../kinds/schema/api/metrics.v1beta1.js";
-import type { As, Pod } from "../runtime/api.js";
-import { messageOf } from "../runtime/errors.js";
+import type { WithObjectMeta, Pod } from "../runtime/api.js";
+import { errorMessage } from "../runtime/errors.js";
 import { type AdapterResponses, ofExternal, ofObject, ofPods } from "./adapted.js";
 import { byAverage, byUtilization, type CalculatorInput, type ReplicaProposal, type Tolerances } from "./calculator.js";
 import { requestsOf, samplesOf } from "./samples.js";
@@ -34,7 +34,7 @@ export interface MetricsContext {
   readonly running?: number;
   readonly pods: readonly Pod[];
   /** A string is client-go's error text. */
-  readonly metrics: readonly As<PodMetrics>[] | string;
+  readonly metrics: readonly WithObjectMeta<PodMetrics>[] | string;
   /** The adapters' answers for metrics that Kubernetes does not have itself. */
   readonly answers?: AdapterResponses;
   readonly tolerances: Tolerances;
@@ -64,7 +64,7 @@ function resourceProposal(
     try {
       return propose();
     } catch (error) {
-      throw new Error(`failed to get ${name} ${what}: ${messageOf(error)}`);
+      throw new Error(`failed to get ${name} ${what}: ${errorMessage(error)}`);
     }
   };
   if (averageValue !== undefined)
@@ -96,7 +96,7 @@ export function metricProposal(spec: MetricSpec, known: MetricsContext): MetricP
     try {
       return ofResource(spec.resource, "", known, (current) => ({ type: "Resource", resource: { name, current } }));
     } catch (error) {
-      const message = messageOf(error);
+      const message = errorMessage(error);
       return { reason: "FailedGetResourceMetric", message, error: `failed to get ${name} resource metric value: ${message}` };
     }
   }
@@ -108,7 +108,7 @@ export function metricProposal(spec: MetricSpec, known: MetricsContext): MetricP
         containerResource: { name, container, current },
       }));
     } catch (error) {
-      const message = messageOf(error);
+      const message = errorMessage(error);
       return { reason: "FailedGetContainerResourceMetric", message, error: `failed to get ${container} container metric value: ${message}` };
     }
   }

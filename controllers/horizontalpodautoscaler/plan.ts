@@ -2,13 +2,13 @@
 
 import { scaledValue } from "../../apimachinery/quantity.js";
 import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition, HorizontalPodAutoscalerStatus } from "../../kinds/schema/api/autoscaling.v2.js";
-import type { As, Pod } from "../runtime/api.js";
+import type { WithObjectMeta, Pod } from "../runtime/api.js";
 import { timestamp } from "../runtime/time.js";
 import { isSettling, type Tolerances } from "./calculator.js";
 import { allow, beginHistory, type ScaleHistory, remember } from "./history.js";
 import { type MetricsContext, type MetricFailure, type MetricProposal, metricProposal } from "./metrics.js";
 
-export type Autoscaler = As<HorizontalPodAutoscaler>;
+export type Autoscaler = WithObjectMeta<HorizontalPodAutoscaler>;
 export type AutoscalerStatus = HorizontalPodAutoscalerStatus;
 
 interface AutoscalerEvent {

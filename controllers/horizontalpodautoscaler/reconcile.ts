@@ -5,8 +5,8 @@ import { parseLabelSelector, type Selector } from "../../kinds/labels.js";
 import { semanticEqual } from "../../kinds/validation/equality.js";
 import { METRICS_API } from "../../kinds/metrics/index.js";
 import type { PodMetrics } from "../../kinds/schema/api/metrics.v1beta1.js";
-import { API_SERVICES, type As, type KubeObject, keyOf, type Pod, splitKey, withGvk } from "../runtime/api.js";
-import { isConflict, isNotFound, messageOf } from "../runtime/errors.js";
+import { API_SERVICES, type WithObjectMeta, type KubeObject, keyOf, type Pod, splitKey, withGvk } from "../runtime/api.js";
+import { isConflict, isNotFound, errorMessage } from "../runtime/errors.js";
 import type { ServedResource, ServedResources } from "../runtime/served.js";
 import type { Clock, ReconcileResult, EventRecorder } from "../runtime/types.js";
 import type { ScaleHistory } from "./history.js";
@@ -80,12 +80,12 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
   }
 
   /** Remembers the selector, and finds out whether another autoscaler selects the same pods. */
-  function faultOf(hpa: Autoscaler, text: string): ScaleTarget["selectorFault"] {
+  function validateSelector(hpa: Autoscaler, text: string): ScaleTarget["selectorFault"] {
     let selector: Selector;
     try {
       selector = parseLabelSelector(text);
     } catch (error) {
-      return { reason: "InvalidSelector", message: `couldn't convert selector into a corresponding internal selector object: ${messageOf(error)}` };
+      return { reason: "InvalidSelector", message: `couldn't convert selector into a corresponding internal selector object: ${errorMessage(error)}` };
     }
     const { namespace = "" } = hpa.metadata;
     selectors.set(keyOf(hpa), selector);
@@ -107,7 +107,7 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
         await target.updateScale(namespace, { ...latest, spec: { ...latest.spec, replicas } });
         return undefined;
       } catch (error) {
-        if (!isConflict(error) || attempt >= ATTEMPTS) return messageOf(error);
+        if (!isConflict(error) || attempt >= ATTEMPTS) return errorMessage(error);
         latest = await target.getScale(namespace, name).catch(() => latest);
       }
     }
@@ -119,7 +119,7 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
     try {
       await client.resource(AUTOSCALERS).modify(namespace, name, (current) => ({ ...current, status }), { subresource: "status" });
     } catch (error) {
-      if (!isNotFound(error)) recorder.event(withGvk(hpa, GVK), "Warning", "FailedUpdateStatus", messageOf(error));
+      if (!isNotFound(error)) recorder.event(withGvk(hpa, GVK), "Warning", "FailedUpdateStatus", errorMessage(error));
     }
   }
 
@@ -128,9 +128,9 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
   /** What the pods use, or client-go's error text. */
   async function metricsOf(namespace: string, labelSelector: string): Promise<ScaleTarget["metrics"]> {
     try {
-      return (await client.resource<As<PodMetrics>>(POD_METRICS).list(namespace, { labelSelector })).items;
+      return (await client.resource<WithObjectMeta<PodMetrics>>(POD_METRICS).list(namespace, { labelSelector })).items;
     } catch (error) {
-      if (!isNotFound(error)) return messageOf(error);
+      if (!isNotFound(error)) return errorMessage(error);
     }
     // the API is registered, but its service does not exist
     const isRegistered = await client
@@ -146,12 +146,12 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
     try {
       found = await scaleOf(hpa);
     } catch (error) {
-      return planWithoutScale(hpa, messageOf(error), clock.now());
+      return planWithoutScale(hpa, errorMessage(error), clock.now());
     }
     const selector: string = found.scale.status?.selector ?? "";
     const { namespace = "" } = hpa.metadata;
     const key = keyOf(hpa);
-    const scale = { replicas: found.scale.spec?.replicas ?? 0, selector, selectorFault: selector === "" ? undefined : faultOf(hpa, selector) };
+    const scale = { replicas: found.scale.spec?.replicas ?? 0, selector, selectorFault: selector === "" ? undefined : validateSelector(hpa, selector) };
     const wanted = asksForMetrics(hpa, scale) ? (hpa.spec.metrics ?? []) : [];
     const metrics = wanted.some(({ resource, containerResource }) => resource ?? containerResource) ? await metricsOf(namespace, selector) : [];
     const answers = await adapters(wanted, namespace, selector);

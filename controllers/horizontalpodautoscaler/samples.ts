@@ -7,7 +7,7 @@ import { quantityMilliValue } from "../../apimachinery/quantity.js";
 import { amountOf } from "../../kinds/resourcelist.js";
 import type { PodMetrics } from "../../kinds/schema/api/metrics.v1beta1.js";
 import { parseDuration } from "../../kinds/time.js";
-import type { As, Pod } from "../runtime/api.js";
+import type { WithObjectMeta, Pod } from "../runtime/api.js";
 
 /** Amounts by the names of pods. */
 export type PodAmounts = ReadonlyMap<string, number>;
@@ -23,7 +23,7 @@ export interface AutoscalerSample {
 export type Samples = ReadonlyMap<string, AutoscalerSample>;
 
 /** `container`: "" for the whole pod. Leaves out a pod when one of its containers has no such metric. */
-export function samplesOf(metrics: readonly As<PodMetrics>[], resource: string, container: string): Samples {
+export function samplesOf(metrics: readonly WithObjectMeta<PodMetrics>[], resource: string, container: string): Samples {
   const samples = new Map<string, AutoscalerSample>();
   for (const { metadata, timestamp, window, containers = [] } of metrics) {
     const amounts = (container ? containers.filter(({ name }) => name === container) : containers).map(({ usage }) => amountOf(usage, resource));

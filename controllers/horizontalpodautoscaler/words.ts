@@ -1,6 +1,6 @@
 /** Why an autoscaler does not scale, as statements. Pure: all facts are in its conditions. */
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { quoted, say } from "../runtime/phrase.js";
+import { verbatim, say } from "../runtime/phrase.js";
 import type { Autoscaler } from "./plan.js";
 
 export function aboutAutoscaler({ metadata, spec, status }: Autoscaler): DecisionStatement[] {
@@ -15,18 +15,18 @@ export function aboutAutoscaler({ metadata, spec, status }: Autoscaler): Decisio
   const failed = (type: string) => status.conditions?.find((condition) => condition.type === type && condition.status === "False");
   const unable = failed("AbleToScale");
   if (unable)
-    return [{ about, state, because: quoted(unable.message ?? ""), rule: unable.reason, waitsFor, unblocks: say`${target} exists and can be scaled` }];
+    return [{ about, state, because: verbatim(unable.message ?? ""), rule: unable.reason, waitsFor, unblocks: say`${target} exists and can be scaled` }];
   const inactive = failed("ScalingActive");
   if (!inactive) return [];
   const { reason = "", message = "" } = inactive;
   if (reason === "ScalingDisabled")
     return [{ about, state, because: say`${target} has 0 replicas`, rule: reason, unblocks: say`${target} is scaled to 1 or more` }];
-  if (!reason.startsWith("FailedGet")) return [{ about, state, because: quoted(message), rule: reason, unblocks: say`its spec is corrected` }];
+  if (!reason.startsWith("FailedGet")) return [{ about, state, because: verbatim(message), rule: reason, unblocks: say`its spec is corrected` }];
   if (!/could not find the requested resource|no custom metrics API/.test(message)) {
     const unblocks = message.includes("missing request")
       ? say`the containers of ${target} say what they request`
       : say`there are metrics of the pods of ${target}`;
-    return [{ about, state, because: quoted(message), rule: reason, waitsFor, unblocks }];
+    return [{ about, state, because: verbatim(message), rule: reason, waitsFor, unblocks }];
   }
   const { minReplicas = 1, maxReplicas } = spec;
   return [

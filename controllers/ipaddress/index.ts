@@ -2,9 +2,9 @@ import { addressObject } from "../../kinds/networking/ipaddress/allocation.js";
 import { findServiceCIDRsOf } from "../../kinds/networking/servicecidr/networks.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { IP_ADDRESSES, keyOf, SERVICE_CIDRS, SERVICES, splitKey } from "../runtime/api.js";
-import { isNotFound, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
-import { createSeriesEvents } from "../runtime/seriesevents.js";
+import { isNotFound, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
+import { createEventSeriesRecorder } from "../runtime/seriesevents.js";
 import type { Controller, Timer } from "../runtime/types.js";
 import { type AddressFacts, planAddress, planService } from "./plan.js";
 
@@ -19,16 +19,16 @@ export const ipAddressRepairController: Controller = {
     const services = ctx.informers.informer(SERVICES);
     const addresses = ctx.informers.informer(IP_ADDRESSES);
     const cidrs = ctx.informers.informer(SERVICE_CIDRS);
-    const event = createSeriesEvents(ctx, client, NAME);
+    const event = createEventSeriesRecorder(ctx, client, NAME);
     const facts: AddressFacts = {
       address: (name) => addresses.get("", name),
       service: (namespace, name) => services.get(namespace, name),
       inRange: (address) => findServiceCIDRsOf(address, cidrs.list()).length > 0,
     };
     const removeAddress = async (name: string): Promise<void> => {
-      await client.resource(IP_ADDRESSES).delete("", name).catch(unless(isNotFound));
+      await client.resource(IP_ADDRESSES).delete("", name).catch(ignoreErrors(isNotFound));
     };
-    const serviceQueue = createQueue(ctx, {
+    const serviceQueue = createWorkQueue(ctx, {
       name: `${NAME} services`,
       workers: 5,
       reconcile: async (key) => {
@@ -42,7 +42,7 @@ export const ipAddressRepairController: Controller = {
         }
       },
     });
-    const addressQueue = createQueue(ctx, {
+    const addressQueue = createWorkQueue(ctx, {
       name: `${NAME} addresses`,
       workers: 5,
       reconcile: async (name) => {

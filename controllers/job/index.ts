@@ -2,9 +2,9 @@ import { isJobFinished } from "../../kinds/batch/job/conditions.js";
 import { matchesLabelSelector } from "../../kinds/labels.js";
 import type { LabelSelector } from "../../kinds/validation/metadata.js";
 import { JOBS, type Job, keyOf, PODS, type Pod, splitKey } from "../runtime/api.js";
-import { findController } from "../runtime/dependents.js";
+import { resolveControllerRef } from "../runtime/dependents.js";
 import { controllerOf } from "../runtime/podtemplate.js";
-import { createQueue, sizeBy, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, sizeBy, stoppable } from "../runtime/queue.js";
 import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
 import type { Controller } from "../runtime/types.js";
 import { isTracked } from "./pods.js";
@@ -23,17 +23,17 @@ export const jobController: Controller = {
     const pods = ctx.informers.informer<Pod>(PODS);
     const deps = createReconcilerDeps(ctx, NAME, "Job");
     const podClient = deps.client.resource<Pod>(PODS);
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "job",
       workers: 5,
       sizeOf: sizeBy(jobs, ({ status }) => (status?.active ?? 0) + (status?.succeeded ?? 0)),
       reconcile: createReconcile(deps),
     });
     const look = (job: Job): void => queue.add(keyOf(job));
-    const jobOf = (pod: Pod): Job | undefined => findController(jobs, "Job", pod);
+    const jobOf = (pod: Pod): Job | undefined => resolveControllerRef(jobs, "Job", pod);
 
     /** Removes the Job's finalizer from pods whose Job is gone or finished. Source: syncOrphanPod. */
-    const orphanQueue = createQueue(ctx, {
+    const orphanQueue = createWorkQueue(ctx, {
       name: "job-orphan-pod",
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);

@@ -1,13 +1,13 @@
 /** What the controller does to the pods of a Job. Source: pkg/controller/job/job_controller.go manageJob, deleteActivePods. */
 import type { Client, Informer, ResourceClient } from "../../client/client.js";
 import { labelSelectorAsSelector } from "../../kinds/labels.js";
-import { addControllerIndex, claim, orphans, ownedBy } from "../runtime/adoption.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import { JOBS, type Job, PODS, type Pod } from "../runtime/api.js";
-import { isNotFound, unless } from "../runtime/errors.js";
+import { isNotFound, ignoreErrors } from "../runtime/errors.js";
 import { createPodControl } from "../runtime/podcontrol.js";
 import { controllerOf } from "../runtime/podtemplate.js";
 import { isPodReady } from "../runtime/podutil.js";
-import { slowStart } from "../runtime/slowstart.js";
+import { slowStartBatch } from "../runtime/slowstart.js";
 import type { EventRecorder } from "../runtime/types.js";
 import type { JobPlan } from "./plan.js";
 import { JOB, podOf } from "./podof.js";
@@ -18,7 +18,7 @@ import type { Survey } from "./survey.js";
 export async function untrack(pods: ResourceClient<Pod>, pod: Pod): Promise<void> {
   if (!isTracked(pod)) return;
   const patch = { metadata: { "$deleteFromPrimitiveList/finalizers": [FINALIZER] } };
-  await pods.patch(pod.metadata.namespace ?? "", pod.metadata.name ?? "", "application/strategic-merge-patch+json", patch).catch(unless(isNotFound));
+  await pods.patch(pod.metadata.namespace ?? "", pod.metadata.name ?? "", "application/strategic-merge-patch+json", patch).catch(ignoreErrors(isNotFound));
 }
 
 export const firstFailure = (results: readonly PromiseSettledResult<unknown>[]): unknown => results.find((r) => r.status === "rejected")?.reason;
@@ -64,7 +64,7 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
   const manage = async (job: Job, seen: Survey, { delete: condemned, create, indexes }: JobPlan): Promise<ManagedPods> => {
     if (condemned.length > 0) return remove(job, seen, condemned, true);
     const { ready, terminating } = seen;
-    const { successes, errors } = await slowStart(create, (i) => {
+    const { successes, errors } = await slowStartBatch(create, (i) => {
       const index = indexes?.[i];
       return podControl.create(job, podOf(job, index, index === undefined ? undefined : seen.indexes?.awaited.get(index)));
     });
@@ -73,7 +73,7 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
 
   const list = (job: Job): Promise<Pod[]> => {
     const { namespace = "", name = "", uid = "" } = job.metadata;
-    return claim({
+    return claimObjects({
       owner: job,
       gvk: JOB,
       selector: labelSelectorAsSelector(job.spec.selector as Parameters<typeof labelSelectorAsSelector>[0]),

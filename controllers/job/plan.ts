@@ -1,7 +1,7 @@
 /** Whether a Job is finished, and which pods it makes or deletes next. Source: pkg/controller/job syncJob, manageJob. Times in milliseconds. */
 import { milliseconds } from "../../apimachinery/int64.js";
 import type { JobCondition } from "../../kinds/schema/api/batch.v1.js";
-import { byLeastLoss } from "../runtime/activepods.js";
+import { sortPodsForDeletion } from "../runtime/activepods.js";
 import type { Job, Pod } from "../runtime/api.js";
 import { isPodTerminating } from "../runtime/podutil.js";
 import { parseTime, timestamp } from "../runtime/time.js";
@@ -110,14 +110,14 @@ function surplus(job: Job, active: readonly Pod[], atLeast: number): Pod[] {
     }
     const kept: Pod[] = [];
     for (const [, same] of [...byIndex].sort(([a], [b]) => a - b)) {
-      const ranked = same.length > 1 ? byLeastLoss(same) : same;
+      const ranked = same.length > 1 ? sortPodsForDeletion(same) : same;
       out.push(...ranked.slice(0, -1));
       kept.push(ranked.at(-1) as Pod);
     }
     left = kept;
   }
   if (out.length >= atLeast) return out;
-  return [...out, ...byLeastLoss(left).slice(0, atLeast - out.length)];
+  return [...out, ...sortPodsForDeletion(left).slice(0, atLeast - out.length)];
 }
 
 function wantedActive(job: Job, { succeeded, active }: Survey): number {

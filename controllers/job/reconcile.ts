@@ -1,7 +1,7 @@
 import { isJobFinished } from "../../kinds/batch/job/conditions.js";
 import type { JobStatus } from "../../kinds/schema/api/batch.v1.js";
 import { JOBS, type Job, PODS, type Pod, splitKey, withGvk } from "../runtime/api.js";
-import { isNotFound, unless } from "../runtime/errors.js";
+import { isNotFound, ignoreErrors } from "../runtime/errors.js";
 import { timestamp } from "../runtime/time.js";
 import type { Reconcile, ReconcileResult } from "../runtime/types.js";
 import { type BackoffRecord, NO_FAILURES } from "./backoff.js";
@@ -75,7 +75,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     }
     deps.notes.state(key, finished ? undefined : explainRunningJob(job, seen, now, waitMs, acted.failure));
     status = { ...status, active: acted.active, ready: acted.ready, terminating: acted.terminating };
-    await trackStatus(job, seen, track({ ...job, status }, status, seen, finished, now), () => records.set(key, seen.record)).catch(unless(isNotFound));
+    await trackStatus(job, seen, track({ ...job, status }, status, seen, finished, now), () => records.set(key, seen.record)).catch(ignoreErrors(isNotFound));
     if (acted.failure !== undefined) throw acted.failure;
     const until = deadline({ ...job, status });
     const waits = [waitMs, until === undefined || finished ? undefined : until - now].filter((ms) => ms !== undefined);

@@ -1,9 +1,9 @@
 /** What a Job waits for, as statements. Pure. */
 import type { Job } from "../runtime/api.js";
-import { messageOf } from "../runtime/errors.js";
+import { errorMessage } from "../runtime/errors.js";
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { quoted, say } from "../runtime/phrase.js";
-import { listed, podRef, whenAccepted } from "../runtime/waiting.js";
+import { verbatim, say } from "../runtime/phrase.js";
+import { formatNameList, podRef, adviceForRejectedWrite } from "../runtime/waiting.js";
 import { findCondition } from "./plan.js";
 import type { Survey } from "./survey.js";
 
@@ -14,7 +14,7 @@ export function explainFinishedJob(job: Job): DecisionStatement[] {
   const failure = findCondition(job, "Failed");
   if (failure?.status !== "True") return [];
   return [
-    { about: refOf(job), state: say`has failed`, because: quoted(failure.message ?? ""), rule: failure.reason, unblocks: say`it is deleted and created again` },
+    { about: refOf(job), state: say`has failed`, because: verbatim(failure.message ?? ""), rule: failure.reason, unblocks: say`it is deleted and created again` },
   ];
 }
 
@@ -23,7 +23,7 @@ export function explainRunningJob(job: Job, seen: Survey, now: number, waitMs: n
   const { spec } = job;
   const about = refOf(job);
   const state = spec.completions === undefined ? say`is not complete` : say`has ${seen.succeeded} of ${spec.completions} completions`;
-  if (failure !== undefined) return [{ about, state, because: quoted(messageOf(failure)), unblocks: whenAccepted(failure) }];
+  if (failure !== undefined) return [{ about, state, because: verbatim(errorMessage(failure)), unblocks: adviceForRejectedWrite(failure) }];
   if (spec.suspend) return [{ about, state, because: say`it is suspended`, rule: "spec.suspend", unblocks: say`spec.suspend is false` }];
   if (waitMs !== undefined) {
     const because = say`${seen.failed} of its pods ${seen.failed === 1 ? "has" : "have"} failed`;
@@ -39,7 +39,7 @@ export function explainRunningJob(job: Job, seen: Survey, now: number, waitMs: n
     ];
   }
   if (seen.active.length === 0) return [];
-  const names = listed(seen.active.map((pod) => pod.metadata.name));
+  const names = formatNameList(seen.active.map((pod) => pod.metadata.name));
   const one = seen.active.length === 1;
   return [
     {

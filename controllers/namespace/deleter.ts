@@ -2,13 +2,13 @@
 import type { Client, Informer } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { NAMESPACES } from "../runtime/api.js";
-import { isConflict, isNotFound, messageOf } from "../runtime/errors.js";
+import { isConflict, isNotFound, errorMessage } from "../runtime/errors.js";
 import type { NamedObject } from "../runtime/journal.js";
 import type { ServedResource } from "../runtime/served.js";
 import { timestamp } from "../runtime/time.js";
 import type { ControllerContext } from "../runtime/types.js";
-import { changeObject } from "../runtime/writes.js";
-import { FEW } from "../runtime/waiting.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
+import { MAX_NAMES_SHOWN } from "../runtime/waiting.js";
 import { type Content, conditionsAfter } from "./plan.js";
 import { explainTerminatingNamespace } from "./words.js";
 
@@ -33,7 +33,7 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
       if (!finalizers.includes(FINALIZER)) return undefined;
       return { ...current, spec: { ...current.spec, finalizers: finalizers.filter((f) => f !== FINALIZER).sort() } };
     };
-    await changeObject(client.resource(NAMESPACES), namespace, finalized, "finalize");
+    await modifyIfSameUid(client.resource(NAMESPACES), namespace, finalized, "finalize");
   };
 
   const report = async (namespace: KubeObject, content: Content): Promise<void> => {
@@ -42,7 +42,7 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
       const conditions = conditionsAfter(current.status?.conditions ?? [], content, now);
       return conditions && { ...current, status: { ...current.status, conditions } };
     };
-    await changeObject(client.resource(NAMESPACES), namespace, reported, "status");
+    await modifyIfSameUid(client.resource(NAMESPACES), namespace, reported, "status");
   };
 
   /** Deletes the objects of one resource, and returns what is left. */
@@ -57,7 +57,7 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
           try {
             await client.resource(r).delete(namespace, o.metadata.name ?? "", { propagationPolicy: "Background" });
           } catch (error) {
-            if (!isNotFound(error) && !isConflict(error)) errors.push(messageOf(error));
+            if (!isNotFound(error) && !isConflict(error)) errors.push(errorMessage(error));
           }
         }),
     );
@@ -74,7 +74,7 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
         const { left, errors: failed } = await emptyOne(r, namespace);
         errors.push(...failed);
         if (left.length > 0) remaining.set(`${r.resource}.${r.group}`, left.length);
-        for (const o of left.slice(0, FEW)) named.push({ kind: r.kind, namespace, name: o.metadata.name ?? "" });
+        for (const o of left.slice(0, MAX_NAMES_SHOWN)) named.push({ kind: r.kind, namespace, name: o.metadata.name ?? "" });
         for (const o of left) for (const f of o.metadata.finalizers ?? []) finalizers.set(f, (finalizers.get(f) ?? 0) + 1);
       }),
     );

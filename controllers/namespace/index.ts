@@ -2,8 +2,8 @@ import type { Client, Informer, ResourceRef } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { NAMESPACES } from "../runtime/api.js";
 import { isNotFound } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
-import { type FollowedResource, idOf, type ServedResources, unfollowOthers } from "../runtime/served.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
+import { type WatchedResource, groupResourceKey, type ServedResources, syncWatchedResources } from "../runtime/served.js";
 import { parseTime } from "../runtime/time.js";
 import type { Controller, ControllerContext, ReconcileResult, RunningController } from "../runtime/types.js";
 import { createResourcesDeleter } from "./deleter.js";
@@ -35,14 +35,14 @@ function start(ctx: ControllerContext, resources: ServedResources, { delayMs = 5
   const client: Client = ctx.client.as(USER, "kube-controller-manager");
   const namespaces: Informer = ctx.informers.informer(NAMESPACES);
   const terminating = new Set<string>();
-  const followed = new Map<string, FollowedResource>();
+  const followed = new Map<string, WatchedResource>();
   const deleter = createResourcesDeleter(ctx, client);
 
-  const queue = createQueue(ctx, { name: "namespace-controller", workers: 10, reconcile: (name) => reconcile(name) });
+  const queue = createWorkQueue(ctx, { name: "namespace-controller", workers: 10, reconcile: (name) => reconcile(name) });
 
   const follow = (): void => {
     const wanted = resources.list().filter((r) => r.namespaced);
-    for (const resource of unfollowOthers(followed, wanted)) {
+    for (const resource of syncWatchedResources(followed, wanted)) {
       const informer: Informer = ctx.informers.informer(resource);
       // Objects that were created just before the deletion count too.
       const look = (o: KubeObject): void => {
@@ -50,7 +50,7 @@ function start(ctx: ControllerContext, resources: ServedResources, { delayMs = 5
         if (terminating.has(namespace)) queue.add(namespace);
       };
       // existing objects matter only while a namespace is being deleted
-      followed.set(idOf(resource), { resource, stop: informer.handle({ add: look, delete: look }, terminating.size > 0 ? undefined : []) });
+      followed.set(groupResourceKey(resource), { resource, stop: informer.handle({ add: look, delete: look }, terminating.size > 0 ? undefined : []) });
     }
   };
 

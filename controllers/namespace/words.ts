@@ -1,6 +1,6 @@
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { quoted, say } from "../runtime/phrase.js";
-import { FEW, goesAfter } from "../runtime/waiting.js";
+import { verbatim, say } from "../runtime/phrase.js";
+import { MAX_NAMES_SHOWN, explainBlockedDeletion } from "../runtime/waiting.js";
 
 const nameOf = ({ kind, name }: NamedObject): string => `${kind.toLowerCase()} ${name}`;
 
@@ -12,10 +12,10 @@ export function explainTerminatingNamespace(namespace: string, left: readonly Na
       {
         about,
         state: say`is not gone`,
-        because: quoted(errors.slice(0, FEW).join(", ")),
+        because: verbatim(errors.slice(0, MAX_NAMES_SHOWN).join(", ")),
         unblocks: say`they can be deleted; it is tried again, at growing intervals`,
       },
     ];
   if (left.length === 0) return [];
-  return [goesAfter(about, left, nameOf, [say`is still in it`, say`are still in it`], say`what is in a namespace is deleted first`)];
+  return [explainBlockedDeletion(about, left, nameOf, [say`is still in it`, say`are still in it`], say`what is in a namespace is deleted first`)];
 }

@@ -1,10 +1,10 @@
 /** Which CSI drivers run on a node, as its kubelet reports them. Sources: pkg/volume/csi/nodeinfomanager, and NodeGetInfo of the drivers. */
 import type { Informer } from "../../client/client.js";
 import type { CSINode as CSINodeFields, CSINodeDriver } from "../../kinds/schema/api/storage.v1.js";
-import { type As, CSI_NODES, NODES, type Node } from "../runtime/api.js";
+import { type WithObjectMeta, CSI_NODES, NODES, type Node } from "../runtime/api.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
-import { isAlreadyExists, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { isAlreadyExists, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { ControllerContext, RunningController } from "../runtime/types.js";
 import { ZONE } from "../../kinds/core/node/labels.js";
 import { azureDiskLimit, ebsLimit, isUnlimited, persistentDiskLimit } from "./attachlimits.js";
@@ -40,7 +40,7 @@ const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, (machine: Machine) =>
   ],
 };
 
-export function csiNodeOf({ metadata, spec }: Node, environment: ClusterEnvironment): As<CSINodeFields> {
+export function csiNodeOf({ metadata, spec }: Node, environment: ClusterEnvironment): WithObjectMeta<CSINodeFields> {
   const { name = "", uid = "", labels = {} } = metadata;
   const id = spec?.providerID?.split("/").at(-1) || `i-${uid.replaceAll("-", "").slice(0, 17)}`;
   const machine = { name, type: labels["node.kubernetes.io/instance-type"] ?? "", zone: labels[ZONE] ?? "", id };
@@ -60,14 +60,14 @@ export function csiNodeOf({ metadata, spec }: Node, environment: ClusterEnvironm
 export function startCSINodes(ctx: ControllerContext, environment: ClusterEnvironment): RunningController {
   const nodes: Informer<Node> = ctx.informers.informer<Node>(NODES);
   const csiNodes = ctx.informers.informer(CSI_NODES);
-  const queue = createQueue(ctx, {
+  const queue = createWorkQueue(ctx, {
     name: "csinodes",
     workers: 8,
     reconcile: async (name) => {
       const node = nodes.get("", name);
       if (!node || node.metadata.deletionTimestamp || csiNodes.get("", name)) return;
-      const client = ctx.client.as(`system:node:${name}`, "kubelet").resource<As<CSINodeFields>>(CSI_NODES);
-      await client.create("", csiNodeOf(node, environment)).catch(unless(isAlreadyExists));
+      const client = ctx.client.as(`system:node:${name}`, "kubelet").resource<WithObjectMeta<CSINodeFields>>(CSI_NODES);
+      await client.create("", csiNodeOf(node, environment)).catch(ignoreErrors(isAlreadyExists));
     },
   });
   const add = ({ metadata }: { metadata: { name?: string } }): void => queue.add(metadata.name ?? "");

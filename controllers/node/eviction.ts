@@ -4,10 +4,10 @@ import type { KubeObject } from "../../kinds/object.js";
 import { keyOf, NODES, PODS, type Pod, splitKey } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
 import { indexByNode } from "../runtime/podutil.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import { timestamp } from "../runtime/time.js";
 import type { Controller } from "../runtime/types.js";
-import { disruptPod } from "../runtime/writes.js";
+import { addConditionAndDeletePod } from "../runtime/writes.js";
 import { getTolerationTime } from "./evictionplan.js";
 import type { Taint } from "./plan.js";
 
@@ -44,7 +44,7 @@ export const taintEvictionController: Controller = {
     const cancel = (key: string): void => {
       if (work.delete(key)) tell(key, "Cancelling deletion of");
     };
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: NAME,
       workers: 8,
       reconcile: async (key) => {
@@ -67,7 +67,7 @@ export const taintEvictionController: Controller = {
         if (mine.due > now) return { requeueAfterMs: mine.due - now };
         if (!mine.told) tell(key, "Marking for deletion");
         mine.told = true;
-        await disruptPod(client, pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", timestamp(now));
+        await addConditionAndDeletePod(client, pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", timestamp(now));
         work.delete(key);
         return undefined;
       },

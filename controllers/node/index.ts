@@ -2,8 +2,8 @@ import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { NODES, type Node } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
-import { isNotFound, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { isNotFound, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import { timestamp } from "../runtime/time.js";
 import type { Controller } from "../runtime/types.js";
 import { runMonitor } from "./monitor.js";
@@ -24,7 +24,7 @@ export const nodeLifecycleController: Controller = {
       const { name, uid } = node.metadata;
       recorder.event({ apiVersion: "v1", kind: "Node", metadata: { name, uid } }, "Normal", reason, `Node ${name} event: ${text}`);
     };
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "node-lifecycle-controller",
       workers: 8,
       reconcile: async (name) => {
@@ -41,7 +41,7 @@ export const nodeLifecycleController: Controller = {
               const { taints: _, ...spec } = current.spec ?? {};
               return { ...current, spec: taints.length > 0 ? { ...spec, taints } : spec };
             })
-            .catch(unless(isNotFound));
+            .catch(ignoreErrors(isNotFound));
         }
         // while no node may be emptied, the monitor puts the nodes into the queue again
         return wait && Number.isFinite(wait) ? { requeueAfterMs: wait } : undefined;

@@ -5,10 +5,10 @@ import { controllerClient } from "../runtime/context.js";
 import { isNotFound } from "../runtime/errors.js";
 import { readyCondition } from "../runtime/nodes.js";
 import { indexByNode, podCondition, withPodCondition } from "../runtime/podutil.js";
-import { createQueue } from "../runtime/queue.js";
+import { createWorkQueue } from "../runtime/queue.js";
 import { timestamp } from "../runtime/time.js";
 import type { ControllerContext, RunningController } from "../runtime/types.js";
-import { changeObject } from "../runtime/writes.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import { type NodeHealth, isSilent, observe, silentConditions } from "./health.js";
 import { evicts, missingEviction } from "./plan.js";
 import { Zones } from "./zones.js";
@@ -51,7 +51,7 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
       };
       if (!unready(pod)) return;
       try {
-        await changeObject(client.resource<Pod>(PODS), pod, unready, "status");
+        await modifyIfSameUid(client.resource<Pod>(PODS), pod, unready, "status");
       } catch (error) {
         if (isNotFound(error)) return;
         throw error;
@@ -74,7 +74,7 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
       wasReady = conditions !== undefined && readyCondition(current)?.status === "True";
       return conditions && { ...current, status: { ...current.status, conditions } };
     };
-    await changeObject(client.resource<Node>(NODES), node, silenced, "status");
+    await modifyIfSameUid(client.resource<Node>(NODES), node, silenced, "status");
     if (!wasReady) return;
     // the Event is written once, when the status changes
     recorder.event({ apiVersion: "v1", kind: "Node", metadata: { name, uid } }, "Normal", "NodeNotReady", `Node ${name} status is now: NodeNotReady`);
@@ -117,7 +117,7 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
     }
   };
 
-  const queue = createQueue(ctx, {
+  const queue = createWorkQueue(ctx, {
     name: "node-monitor",
     reconcile: async () => {
       const now = ctx.clock.now();

@@ -4,12 +4,12 @@
  */
 import { keyOf, NODES, type Node, PODS, type Pod } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
-import { isConflict, isNotFound, messageOf } from "../runtime/errors.js";
+import { isConflict, isNotFound, errorMessage } from "../runtime/errors.js";
 import { indexByNode, isPodTerminal, withPodCondition } from "../runtime/podutil.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import { timestamp } from "../runtime/time.js";
 import type { Controller } from "../runtime/types.js";
-import { changeObject } from "../runtime/writes.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import { type Collected, isOnItsWayOut, planCollection } from "./plan.js";
 
 const PERIOD_MS = 20_000;
@@ -57,14 +57,14 @@ export const podGCController: Controller = {
         };
       };
       try {
-        if (!isPodTerminal(pod)) await changeObject(client, pod, failed, "status");
+        if (!isPodTerminal(pod)) await modifyIfSameUid(client, pod, failed, "status");
         await client.delete(namespace, name, { gracePeriodSeconds: 0, preconditions: { uid } });
       } catch (error) {
         // the pod is gone, or another one has its name
-        if (!isNotFound(error) && !isConflict(error)) ctx.log.warn({ pod: `${namespace}/${name}`, error: messageOf(error) }, "a pod could not be collected");
+        if (!isNotFound(error) && !isConflict(error)) ctx.log.warn({ pod: `${namespace}/${name}`, error: errorMessage(error) }, "a pod could not be collected");
       }
     };
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "pod-garbage-collector",
       reconcile: async () => {
         const nodeOf = (name: string): Node | undefined => nodes.get("", name);

@@ -1,7 +1,7 @@
 import { CHANGES_ONLY } from "../../client/client.js";
 import { keyOf, PODS, type Pod, type ReplicaSet } from "../runtime/api.js";
-import { wakesOwners } from "../runtime/dependents.js";
-import { createQueue, sizeBy, stoppable } from "../runtime/queue.js";
+import { enqueueOwnersHandler } from "../runtime/dependents.js";
+import { createWorkQueue, sizeBy, stoppable } from "../runtime/queue.js";
 import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
 import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
 import { type Flavour, REPLICA_SET, REPLICATION_CONTROLLER } from "./flavours.js";
@@ -22,11 +22,11 @@ function start(ctx: ControllerContext, flavour: Flavour): RunningController {
   const sets = ctx.informers.informer<ReplicaSet>(resource);
   const pods = ctx.informers.informer<Pod>(PODS);
   const reconcile = createReconcile({ ...createReconcilerDeps(ctx, component, gvk.kind), flavour });
-  const queue = createQueue(ctx, { name: resource.resource, workers: 5, sizeOf: sizeBy(sets, (set) => set.status?.replicas), reconcile });
+  const queue = createWorkQueue(ctx, { name: resource.resource, workers: 5, sizeOf: sizeBy(sets, (set) => set.status?.replicas), reconcile });
   const look = (set: ReplicaSet): void => queue.add(keyOf(set));
   return stoppable(
     sets.handle({ canWait: true, add: look, update: look }),
-    pods.handle(wakesOwners({ owners: sets, kind: gvk.kind, selectorOf, wake: queue.add }), CHANGES_ONLY),
+    pods.handle(enqueueOwnersHandler({ owners: sets, kind: gvk.kind, selectorOf, wake: queue.add }), CHANGES_ONLY),
     queue.stop,
   );
 }

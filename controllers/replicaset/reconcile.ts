@@ -1,15 +1,15 @@
 import { labelSelectorAsSelector, matchesLabelSelector } from "../../kinds/labels.js";
-import { addControllerIndex, claim, orphans, ownedBy } from "../runtime/adoption.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import { PODS, type Pod, type ReplicaSet, splitKey } from "../runtime/api.js";
-import { isNotFound, unless } from "../runtime/errors.js";
+import { isNotFound, ignoreErrors } from "../runtime/errors.js";
 import { createPodControl } from "../runtime/podcontrol.js";
 import { controllerOf, podFromTemplate } from "../runtime/podtemplate.js";
 import { isPodActive, isPodTerminating, nextAvailabilityCheck } from "../runtime/podutil.js";
-import { selectedIn } from "../runtime/selected.js";
-import { slowStart } from "../runtime/slowstart.js";
+import { listByLabels } from "../runtime/selected.js";
+import { slowStartBatch } from "../runtime/slowstart.js";
 import type { ReconcilerDeps } from "../runtime/reconcilerdeps.js";
 import type { Reconcile, ReconcileResult } from "../runtime/types.js";
-import { changeObject } from "../runtime/writes.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import type { Flavour } from "./flavours.js";
 import { type ReplicaSetPlan, plan } from "./plan.js";
 import { calculateStatus, isStatusStale } from "./status.js";
@@ -38,7 +38,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     for (const sibling of ownedBy(sets, owner.uid)) {
       const selector = selectorOf(sibling);
       const matches = (pod: Pod): boolean => matchesLabelSelector(selector, pod.metadata.labels);
-      for (const pod of selectedIn(pods, sibling.metadata.namespace ?? "", selector?.matchLabels, matches)) related.set(pod.metadata.uid ?? "", pod);
+      for (const pod of listByLabels(pods, sibling.metadata.namespace ?? "", selector?.matchLabels, matches)) related.set(pod.metadata.uid ?? "", pod);
     }
     return [...related.values()];
   };
@@ -46,7 +46,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
   /** Returns the first error. */
   const act = async (set: ReplicaSet, { create, delete: condemned }: ReplicaSetPlan): Promise<unknown> => {
     if (create > 0)
-      return (await slowStart(create, () => podControl.create(set, podFromTemplate(set.spec.template ?? { spec: { containers: [] } }, set, gvk)))).errors[0];
+      return (await slowStartBatch(create, () => podControl.create(set, podFromTemplate(set.spec.template ?? { spec: { containers: [] } }, set, gvk)))).errors[0];
     const results = await Promise.allSettled(condemned.map((pod) => podControl.delete(set, pod.metadata.name ?? "")));
     return results.find((result) => result.status === "rejected")?.reason;
   };
@@ -58,7 +58,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     const selector = labelSelectorAsSelector(selectorOf(set));
     const uid = set.metadata.uid ?? "";
     const own = ownedBy(pods, uid);
-    const active = await claim({
+    const active = await claimObjects({
       owner: set,
       gvk,
       selector,
@@ -76,7 +76,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     const now = deps.clock.now();
     deps.notes.state(key, statementsOf(gvk.kind, set, active, failure, now));
     const status = calculateStatus(set, active, terminating, failure, now);
-    if (isStatusStale(set, status)) await changeObject(setClient, set, (current) => ({ ...current, status }), "status").catch(unless(isNotFound));
+    if (isStatusStale(set, status)) await modifyIfSameUid(setClient, set, (current) => ({ ...current, status }), "status").catch(ignoreErrors(isNotFound));
     if (failure !== undefined) throw failure;
     const minReadySeconds = set.spec.minReadySeconds ?? 0;
     if (minReadySeconds > 0 && (status.readyReplicas ?? 0) !== (status.availableReplicas ?? 0)) {

@@ -1,7 +1,7 @@
 /** What a ReplicaSet reports. Source: pkg/controller/replicaset/replica_set_utils.go. */
 import type { ReplicaSetCondition, ReplicaSetStatus } from "../../kinds/schema/api/apps.v1.js";
 import type { Pod, ReplicaSet } from "../runtime/api.js";
-import { messageOf } from "../runtime/errors.js";
+import { errorMessage } from "../runtime/errors.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { isPodAvailable, isPodReady } from "../runtime/podutil.js";
 import { timestamp } from "../runtime/time.js";
@@ -47,7 +47,7 @@ function nextConditions(set: ReplicaSet, active: number, failure: unknown, now: 
       status: "True",
       lastTransitionTime: timestamp(now),
       ...(missing ? { reason: missing > 0 ? "FailedCreate" : "FailedDelete" } : {}),
-      message: messageOf(failure),
+      message: errorMessage(failure),
     },
   ];
 }

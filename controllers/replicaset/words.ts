@@ -1,10 +1,10 @@
 /** What a set of pods waits for, as statements. Pure. */
 import type { Pod, ReplicaSet } from "../runtime/api.js";
-import { messageOf } from "../runtime/errors.js";
+import { errorMessage } from "../runtime/errors.js";
 import type { DecisionStatement } from "../runtime/journal.js";
-import { quoted, say } from "../runtime/phrase.js";
+import { verbatim, say } from "../runtime/phrase.js";
 import { isPodAvailable } from "../runtime/podutil.js";
-import { unavailable, whenAccepted } from "../runtime/waiting.js";
+import { explainUnavailablePods, adviceForRejectedWrite } from "../runtime/waiting.js";
 
 /** `active`: the pods that the sync has seen; `failure`: the error from making or deleting pods; `kind`: the set's kind. */
 export function statementsOf(kind: string, set: ReplicaSet, active: readonly Pod[], failure: unknown, now: number): DecisionStatement[] {
@@ -16,12 +16,12 @@ export function statementsOf(kind: string, set: ReplicaSet, active: readonly Pod
       {
         about,
         state: say`has ${active.length} of ${wanted} pods`,
-        because: quoted(messageOf(failure)),
-        unblocks: whenAccepted(failure),
+        because: verbatim(errorMessage(failure)),
+        unblocks: adviceForRejectedWrite(failure),
       },
     ];
   const minReadySeconds = set.spec.minReadySeconds ?? 0;
   const waiting = active.filter((pod) => !isPodAvailable(pod, minReadySeconds, now));
   if (waiting.length === 0 || set.metadata.deletionTimestamp) return [];
-  return [{ about, state: say`has ${active.length - waiting.length} of ${wanted} pods available`, ...unavailable(waiting, minReadySeconds) }];
+  return [{ about, state: say`has ${active.length - waiting.length} of ${wanted} pods available`, ...explainUnavailablePods(waiting, minReadySeconds) }];
 }

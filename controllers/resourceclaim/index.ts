@@ -2,11 +2,11 @@ import { keyOf, PODS, type Pod } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
 import { controllerOf } from "../runtime/podtemplate.js";
 import { isPodTerminal } from "../runtime/podutil.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import {
   addClaimIndex,
-  claimNamesOf,
-  podsOf,
+  podClaimNames,
+  podsUsingClaim,
   RESOURCE_CLAIM_TEMPLATES,
   RESOURCE_CLAIMS,
   type ResourceClaim,
@@ -30,8 +30,8 @@ export const resourceClaimController: Controller = {
       return owner ? [owner.uid] : [];
     });
     const work = new ResourceClaims(controllerClient(ctx.client, "resource-claim-controller"), pods, claims, templates, ctx.recorder("resource_claim"));
-    const podQueue = createQueue(ctx, { name: "resourceclaim-pods", workers: 5, reconcile: (key) => work.syncPod(key) });
-    const claimQueue = createQueue(ctx, { name: "resourceclaims", workers: 5, reconcile: (key) => work.syncClaim(key) });
+    const podQueue = createWorkQueue(ctx, { name: "resourceclaim-pods", workers: 5, reconcile: (key) => work.syncPod(key) });
+    const claimQueue = createWorkQueue(ctx, { name: "resourceclaims", workers: 5, reconcile: (key) => work.syncClaim(key) });
 
     // Claims of an ended pod are deleted, and not made again.
     const wake = (pod: Pod): void => {
@@ -39,13 +39,13 @@ export const resourceClaimController: Controller = {
     };
     const onPod = (pod: Pod, deleted: boolean): void => {
       if (!usesClaims(pod)) return;
-      if (deleted || isDone(pod)) for (const name of claimNamesOf(pod)) claimQueue.add(`${pod.metadata.namespace}/${name}`);
+      if (deleted || isDone(pod)) for (const name of podClaimNames(pod)) claimQueue.add(`${pod.metadata.namespace}/${name}`);
       if (!deleted) wake(pod);
     };
     const onClaim = (claim: ResourceClaim, deleted: boolean): void => {
       const key = keyOf(claim);
       if (!deleted) claimQueue.add(key);
-      for (const pod of podsOf(pods, key)) wake(pod);
+      for (const pod of podsUsingClaim(pods, key)) wake(pod);
     };
     const remove = [
       pods.handle({ canWait: true, add: (pod) => onPod(pod, false), update: (pod) => onPod(pod, false), delete: (pod) => onPod(pod, true) }),

@@ -2,9 +2,9 @@
 import type { Client, Informer, ResourceClient } from "../../client/client.js";
 import type { PodResourceClaim } from "../../kinds/schema/api/core.v1.js";
 import { PODS, type Pod, splitKey, withGvk } from "../runtime/api.js";
-import { isNotFound, messageOf, unless } from "../runtime/errors.js";
+import { isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
 import { isPodTerminal } from "../runtime/podutil.js";
-import { isFor, RESOURCE_CLAIMS, type ResourceClaim, type ResourceClaimTemplate, referenceOf } from "../runtime/resourceclaims.js";
+import { isClaimForPod, RESOURCE_CLAIMS, type ResourceClaim, type ResourceClaimTemplate, resolvePodClaim } from "../runtime/resourceclaims.js";
 import type { EventRecorder } from "../runtime/types.js";
 import { claimFrom, FINALIZER, POD_CLAIM_ANNOTATION, planClaim, reservation } from "./plan.js";
 
@@ -38,7 +38,7 @@ export class ResourceClaims {
         const claim = await this.ensure(namespace, pod, entry);
         if (claim) made.push({ name: entry.name, resourceClaimName: claim });
       } catch (error) {
-        const text = `PodResourceClaim ${entry.name}: ${messageOf(error)}`;
+        const text = `PodResourceClaim ${entry.name}: ${errorMessage(error)}`;
         this.events.event(withGvk(pod, { apiVersion: "v1", kind: "Pod" }), "Warning", "FailedResourceClaimCreation", text);
         throw error;
       }
@@ -53,11 +53,11 @@ export class ResourceClaims {
   /** The name of the claim for an entry; undefined where none is needed. */
   private async ensure(namespace: string, pod: Pod, entry: PodResourceClaim): Promise<string | undefined> {
     const template = entry.resourceClaimTemplateName;
-    const reference = referenceOf(pod, entry);
+    const reference = resolvePodClaim(pod, entry);
     if (!template || reference === "unneeded") return undefined;
     if (reference !== "missing") {
       const claim = this.claims.get(namespace, reference.name);
-      if (claim && isFor(pod, claim)) return reference.name;
+      if (claim && isClaimForPod(pod, claim)) return reference.name;
     }
     // The claim may exist although the pod's status does not name it yet.
     const orphan = this.claims.byIndex(BY_POD, pod.metadata.uid ?? "").find((c) => c.metadata.annotations?.[POD_CLAIM_ANNOTATION] === entry.name);
@@ -68,7 +68,7 @@ export class ResourceClaims {
       return (await this.claimClient.create(namespace, claimFrom(found, pod, entry))).metadata.name;
     } catch (error) {
       // Upstream's text has an empty name here.
-      throw new Error(`create ResourceClaim : ${messageOf(error)}`, { cause: error });
+      throw new Error(`create ResourceClaim : ${errorMessage(error)}`, { cause: error });
     }
   }
 
@@ -80,11 +80,11 @@ export class ResourceClaims {
   private async reserve(namespace: string, pod: Pod): Promise<void> {
     const current = this.pods.get(namespace, pod.metadata.name ?? "") ?? pod;
     for (const entry of current.spec.resourceClaims ?? []) {
-      const reference = referenceOf(current, entry);
+      const reference = resolvePodClaim(current, entry);
       if (typeof reference !== "object") continue;
       const claim = this.claims.get(namespace, reference.name);
       if (!claim) return;
-      if (reference.own && !isFor(current, claim)) return;
+      if (reference.own && !isClaimForPod(current, claim)) return;
       if (!reservation(current, claim)) continue;
       await this.change(namespace, reference.name, "status", (now) => {
         const consumer = reservation(current, now);
@@ -110,11 +110,11 @@ export class ResourceClaims {
         const { finalizers } = now.metadata;
         return now.status?.allocation ? undefined : { ...now, metadata: { ...now.metadata, finalizers: finalizers?.filter((f) => f !== FINALIZER) } };
       });
-    if (plan.remove) await this.claimClient.delete(namespace, name).catch(unless(isNotFound));
+    if (plan.remove) await this.claimClient.delete(namespace, name).catch(ignoreErrors(isNotFound));
   }
 
   /** A claim that is gone needs no write. */
   private async change(namespace: string, name: string, subresource: string, change: (claim: ResourceClaim) => ResourceClaim | undefined): Promise<void> {
-    await this.claimClient.modify(namespace, name, change, { subresource }).catch(unless(isNotFound));
+    await this.claimClient.modify(namespace, name, change, { subresource }).catch(ignoreErrors(isNotFound));
   }
 }

@@ -7,8 +7,8 @@ import { equalLists } from "../../kinds/resourcelist.js";
 import { type KubeObject, keyOf, PODS, RESOURCE_QUOTAS, type ResourceQuota, splitKey } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
 import { isConflict, isNotFound } from "../runtime/errors.js";
-import { createQueue } from "../runtime/queue.js";
-import { type FollowedResource, type ServedResource, type ServedResources, unfollowOthers } from "../runtime/served.js";
+import { createWorkQueue } from "../runtime/queue.js";
+import { type WatchedResource, type ServedResource, type ServedResources, syncWatchedResources } from "../runtime/served.js";
 import type { Controller, ControllerContext, Reconcile, RunningController, Timer } from "../runtime/types.js";
 import { isComplete, plan } from "./plan.js";
 
@@ -33,7 +33,7 @@ class Quotas implements RunningController {
   private readonly queue;
   private readonly handlers: (() => void)[] = [];
   /** Resources that a quota limits, whose objects are watched. */
-  private readonly followed = new Map<string, FollowedResource>();
+  private readonly followed = new Map<string, WatchedResource>();
   private resync: Timer | undefined;
 
   constructor(
@@ -42,11 +42,11 @@ class Quotas implements RunningController {
   ) {
     this.quotas = ctx.informers.informer<ResourceQuota>(RESOURCE_QUOTAS);
     this.client = controllerClient(ctx.client, "resourcequota-controller").resource<ResourceQuota>(RESOURCE_QUOTAS);
-    this.queue = createQueue(ctx, {
+    this.queue = createWorkQueue(ctx, {
       name: "resourcequota",
       workers: 5,
-      patienceMs: PATIENCE_MS,
-      patient: (key) => {
+      batchDelayMs: PATIENCE_MS,
+      canDelay: (key) => {
         const { namespace, name } = splitKey(key);
         const quota = this.quotas.get(namespace, name);
         return quota === undefined || isComplete(quota);
@@ -78,7 +78,7 @@ class Quotas implements RunningController {
 
   /** Existing quotas may limit a new kind. */
   private kindsChanged(): void {
-    unfollowOthers(this.followed, this.served.list());
+    syncWatchedResources(this.followed, this.served.list());
     for (const quota of this.quotas.list()) this.queue.add(keyOf(quota));
   }
 

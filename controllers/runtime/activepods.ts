@@ -4,14 +4,14 @@ import { isPodReady, maxRestarts, podReadyTime } from "./podutil.js";
 import { parseTime } from "./time.js";
 
 const PHASES: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 };
-const phaseOf = (pod: Pod): number => PHASES[pod.status?.phase ?? ""] ?? 0;
+const phaseRank = (pod: Pod): number => PHASES[pod.status?.phase ?? ""] ?? 0;
 
 /** Later first; an unknown time is later than any. */
 const laterFirst = (a: number | undefined, b: number | undefined): number => (b ?? Number.POSITIVE_INFINITY) - (a ?? Number.POSITIVE_INFINITY) || 0;
 
 /** Unassigned before assigned, pending before running, not ready before ready. */
 export const byProgress = (a: Pod, b: Pod): number =>
-  Number(Boolean(a.spec.nodeName)) - Number(Boolean(b.spec.nodeName)) || phaseOf(a) - phaseOf(b) || Number(isPodReady(a)) - Number(isPodReady(b));
+  Number(Boolean(a.spec.nodeName)) - Number(Boolean(b.spec.nodeName)) || phaseRank(a) - phaseRank(b) || Number(isPodReady(a)) - Number(isPodReady(b));
 
 /** Often restarted first. */
 export function byRestarts(a: Pod, b: Pod): number {
@@ -26,4 +26,4 @@ const compare = (a: Pod, b: Pod): number =>
   laterFirst(parseTime(a.metadata.creationTimestamp), parseTime(b.metadata.creationTimestamp));
 
 /** The pods in the order of deletion: unassigned, pending, not ready, newly ready, often restarted, young. */
-export const byLeastLoss = (pods: readonly Pod[]): Pod[] => [...pods].sort(compare);
+export const sortPodsForDeletion = (pods: readonly Pod[]): Pod[] => [...pods].sort(compare);

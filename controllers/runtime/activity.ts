@@ -1,7 +1,7 @@
-import type { Activity } from "./types.js";
+import type { ActivityTracker } from "./types.js";
 
 // Taken at load time, so that fake timers of a test do not change how long real work may take.
-const { setTimeout: later, clearTimeout: forget } = globalThis;
+const { setTimeout: realSetTimeout, clearTimeout: realClearTimeout } = globalThis;
 
 interface Deferred {
   readonly run: () => void;
@@ -9,7 +9,7 @@ interface Deferred {
 }
 
 /** A counter of work in progress. `onWait` is called when a caller starts to wait, and may start work that the caller then waits for. */
-export function createActivity(onWait: () => unknown = () => {}): Activity {
+export function createActivity(onWait: () => unknown = () => {}): ActivityTracker {
   let count = 0;
   let waiting: (() => void)[] = [];
   let checking = false;
@@ -37,7 +37,7 @@ export function createActivity(onWait: () => unknown = () => {}): Activity {
       const due = [...deferred];
       deferred.clear();
       for (const { run, limit } of due) {
-        forget(limit);
+        realClearTimeout(limit);
         run();
       }
     });
@@ -52,7 +52,7 @@ export function createActivity(onWait: () => unknown = () => {}): Activity {
       else release();
     },
     defer(run, withinMs) {
-      const limit = later(() => {
+      const limit = realSetTimeout(() => {
         if (deferred.delete(entry)) run();
       }, withinMs);
       const entry: Deferred = { run, limit };

@@ -5,24 +5,24 @@
 import type { Informer, ResourceClient } from "../../client/client.js";
 import type { Selector } from "../../kinds/labels.js";
 import type { Gvk, KubeObject } from "./api.js";
-import { aggregate, isInvalid, isNotFound, messageOf, unless } from "./errors.js";
+import { aggregate, isInvalid, isNotFound, errorMessage, ignoreErrors } from "./errors.js";
 import { controllerOf, controllerRef } from "./podtemplate.js";
 
 const INDEX = "controller";
-const orphansOf = (namespace: string): string => `orphans/${namespace}`;
+const orphanIndexKey = (namespace: string): string => `orphans/${namespace}`;
 
 /** Adds the index for `ownedBy` and `orphans`: by the uid of the managing controller, or by namespace for objects without one. */
 export function addControllerIndex<T extends KubeObject>(informer: Informer<T>): void {
-  informer.addIndex(INDEX, (object) => [controllerOf(object)?.uid ?? orphansOf(object.metadata.namespace ?? "")]);
+  informer.addIndex(INDEX, (object) => [controllerOf(object)?.uid ?? orphanIndexKey(object.metadata.namespace ?? "")]);
 }
 
 /** Objects whose managing controller has this uid. */
 export const ownedBy = <T extends KubeObject>(informer: Informer<T>, uid: string): readonly T[] => informer.byIndex(INDEX, uid);
 
 /** Objects of a namespace that no controller manages. */
-export const orphans = <T extends KubeObject>(informer: Informer<T>, namespace: string): readonly T[] => informer.byIndex(INDEX, orphansOf(namespace));
+export const orphans = <T extends KubeObject>(informer: Informer<T>, namespace: string): readonly T[] => informer.byIndex(INDEX, orphanIndexKey(namespace));
 
-interface AdoptionClaim<T extends KubeObject> {
+interface ClaimObjectsOptions<T extends KubeObject> {
   readonly owner: KubeObject;
   readonly gvk: Gvk;
   readonly selector: Selector;
@@ -43,7 +43,7 @@ interface AdoptionClaim<T extends KubeObject> {
  * Returns the objects that the owner manages. Unless the owner is being deleted, adopts orphans that match and releases own objects that do not. Throws when a
  * patch fails, unless its object is gone.
  */
-export async function claim<T extends KubeObject>(request: AdoptionClaim<T>): Promise<T[]> {
+export async function claimObjects<T extends KubeObject>(request: ClaimObjectsOptions<T>): Promise<T[]> {
   const { owner, selector, filter } = request;
   const claimed: T[] = [];
   const errors: unknown[] = [];
@@ -59,7 +59,7 @@ export async function claim<T extends KubeObject>(request: AdoptionClaim<T>): Pr
         continue;
       }
       if (owner.metadata.deletionTimestamp || !matches(object) || object.metadata.deletionTimestamp) continue;
-      mayAdopt ??= recheck(request);
+      mayAdopt ??= recheckDeletionTimestamp(request);
       claimed.push(await adopt(request, object, mayAdopt));
     } catch (error) {
       if (!isNotFound(error)) errors.push(error);
@@ -71,13 +71,13 @@ export async function claim<T extends KubeObject>(request: AdoptionClaim<T>): Pr
 }
 
 /** Prevents adoptions by an owner that is being deleted or has been replaced (kubernetes #42639). */
-async function recheck(request: Pick<AdoptionClaim<KubeObject>, "owner" | "gvk" | "fresh">): Promise<void> {
+async function recheckDeletionTimestamp(request: Pick<ClaimObjectsOptions<KubeObject>, "owner" | "gvk" | "fresh">): Promise<void> {
   let fresh: KubeObject;
   const { namespace, name, uid } = request.owner.metadata;
   try {
     fresh = await request.fresh();
   } catch (error) {
-    throw new Error(`can't recheck DeletionTimestamp: ${messageOf(error)}`);
+    throw new Error(`can't recheck DeletionTimestamp: ${errorMessage(error)}`);
   }
   if (fresh.metadata.uid !== uid) {
     const gone = `original ${request.gvk.kind} ${namespace}/${name} is gone: got uid ${fresh.metadata.uid}, wanted ${uid}`;
@@ -86,12 +86,12 @@ async function recheck(request: Pick<AdoptionClaim<KubeObject>, "owner" | "gvk" 
   if (fresh.metadata.deletionTimestamp) throw new Error(`${namespace}/${name} has just been deleted at ${fresh.metadata.deletionTimestamp}`);
 }
 
-async function adopt<T extends KubeObject>(request: AdoptionClaim<T>, object: T, mayAdopt: Promise<void>): Promise<T> {
+async function adopt<T extends KubeObject>(request: ClaimObjectsOptions<T>, object: T, mayAdopt: Promise<void>): Promise<T> {
   const { namespace = "", name = "", uid } = object.metadata;
   try {
     await mayAdopt;
   } catch (error) {
-    throw new Error(`can't adopt ${request.kind} ${namespace}/${name} (${uid}): ${messageOf(error)}`);
+    throw new Error(`can't adopt ${request.kind} ${namespace}/${name} (${uid}): ${errorMessage(error)}`);
   }
   return request.resource.patch(namespace, name, "application/strategic-merge-patch+json", adoptionPatch(request.owner, request.gvk, uid, request.finalizer));
 }
@@ -101,10 +101,10 @@ export const adoptionPatch = (owner: KubeObject, gvk: Gvk, uid: string | undefin
   metadata: { ownerReferences: [controllerRef(owner, gvk)], uid, ...(finalizer ? { finalizers: [finalizer] } : {}) },
 });
 
-async function release<T extends KubeObject>({ resource, owner, finalizer }: AdoptionClaim<T>, object: T): Promise<void> {
+async function release<T extends KubeObject>({ resource, owner, finalizer }: ClaimObjectsOptions<T>, object: T): Promise<void> {
   const { namespace = "", name = "", uid } = object.metadata;
   const finalizers = finalizer ? { "$deleteFromPrimitiveList/finalizers": [finalizer] } : {};
   const patch = { metadata: { uid, ownerReferences: [{ $patch: "delete", uid: owner.metadata.uid }], ...finalizers } };
   // The object is gone, was replaced, or was released already.
-  await resource.patch(namespace, name, "application/strategic-merge-patch+json", patch).catch(unless(isNotFound, isInvalid));
+  await resource.patch(namespace, name, "application/strategic-merge-patch+json", patch).catch(ignoreErrors(isNotFound, isInvalid));
 }

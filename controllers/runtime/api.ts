@@ -9,24 +9,24 @@ import type * as policy from "../../kinds/schema/api/policy.v1.js";
 import type * as storage from "../../kinds/schema/api/storage.v1.js";
 
 /** A generated interface as an object for the client. */
-export type As<T extends { metadata?: unknown }> = Omit<T, "metadata"> & { metadata: ObjectMeta };
+export type WithObjectMeta<T extends { metadata?: unknown }> = Omit<T, "metadata"> & { metadata: ObjectMeta };
 
-export type Pod = As<core.Pod>;
-export type Node = As<core.Node>;
-export type PersistentVolume = As<core.PersistentVolume>;
-export type PersistentVolumeClaim = As<core.PersistentVolumeClaim>;
-export type Event = As<core.Event>;
-export type ResourceQuota = As<core.ResourceQuota>;
-export type StatefulSet = As<apps.StatefulSet>;
-export type Deployment = As<apps.Deployment>;
-export type ReplicaSet = As<apps.ReplicaSet>;
-export type DaemonSet = As<apps.DaemonSet>;
-export type ControllerRevision = As<apps.ControllerRevision>;
-export type Job = As<batch.Job>;
-export type CronJob = As<batch.CronJob>;
-export type PodDisruptionBudget = As<policy.PodDisruptionBudget>;
-export type CSIDriver = As<storage.CSIDriver>;
-export type VolumeAttachment = As<storage.VolumeAttachment>;
+export type Pod = WithObjectMeta<core.Pod>;
+export type Node = WithObjectMeta<core.Node>;
+export type PersistentVolume = WithObjectMeta<core.PersistentVolume>;
+export type PersistentVolumeClaim = WithObjectMeta<core.PersistentVolumeClaim>;
+export type Event = WithObjectMeta<core.Event>;
+export type ResourceQuota = WithObjectMeta<core.ResourceQuota>;
+export type StatefulSet = WithObjectMeta<apps.StatefulSet>;
+export type Deployment = WithObjectMeta<apps.Deployment>;
+export type ReplicaSet = WithObjectMeta<apps.ReplicaSet>;
+export type DaemonSet = WithObjectMeta<apps.DaemonSet>;
+export type ControllerRevision = WithObjectMeta<apps.ControllerRevision>;
+export type Job = WithObjectMeta<batch.Job>;
+export type CronJob = WithObjectMeta<batch.CronJob>;
+export type PodDisruptionBudget = WithObjectMeta<policy.PodDisruptionBudget>;
+export type CSIDriver = WithObjectMeta<storage.CSIDriver>;
+export type VolumeAttachment = WithObjectMeta<storage.VolumeAttachment>;
 export type PodTemplateSpec = core.PodTemplateSpec;
 export type { KubeObject, ObjectMeta, OwnerReference };
 

@@ -1,8 +1,8 @@
 /** Writes that wait for the API server at the same time. */
-const AT_ONCE = 50;
+const CONCURRENCY = 50;
 
 /** Does the work for all items, many at the same time. After an error no further item begins. */
-export async function forAll<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
+export async function forEachConcurrently<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
   let next = 0;
   const worker = async (): Promise<void> => {
     while (next < items.length) await work(items[next++] as T).catch(stop);
@@ -11,5 +11,5 @@ export async function forAll<T>(items: readonly T[], work: (item: T) => Promise<
     next = items.length;
     throw error;
   };
-  await Promise.all(Array.from({ length: Math.min(AT_ONCE, items.length) }, worker));
+  await Promise.all(Array.from({ length: Math.min(CONCURRENCY, items.length) }, worker));
 }

@@ -48,7 +48,7 @@ export function resizeStates(claim: PersistentVolumeClaim, state: ResizeState | 
 }
 
 /** The expansion is complete: the claim has `size`. Source: MarkNodeExpansionFinishedWithRecovery. */
-export const resizeFinished = (claim: PersistentVolumeClaim, size: string): PersistentVolumeClaim =>
+export const markResizeFinished = (claim: PersistentVolumeClaim, size: string): PersistentVolumeClaim =>
   withClaimStatus(claim, {
     capacity: { ...claim.status?.capacity, storage: size },
     allocatedResourceStatuses: resizeStates(claim, undefined),
@@ -56,5 +56,5 @@ export const resizeFinished = (claim: PersistentVolumeClaim, size: string): Pers
   });
 
 /** The node has started its part of the expansion. Source: MarkNodeExpansionInProgress. */
-export const nodeResizeBegun = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
+export const markNodeResizeInProgress = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
   withClaimStatus(claim, { allocatedResourceStatuses: resizeStates(claim, "NodeResizeInProgress") });

@@ -1,32 +1,32 @@
 import type { Client, Informers } from "../../client/client.js";
 import { createActivity } from "./activity.js";
-import { createEventNames, type EventNames } from "./eventnames.js";
+import { createEventNameGenerator, type EventNameGenerator } from "./eventnames.js";
 import { Heartbeats } from "./heartbeats.js";
 import { createJournal, type DecisionJournal } from "./journal.js";
-import { QueueCounts } from "./queuecounts.js";
+import { WorkQueueMetrics } from "./queuecounts.js";
 import { createRecorders } from "./recorder.js";
-import type { Activity, Clock, ControllerContext, Log } from "./types.js";
+import type { ActivityTracker, Clock, ControllerContext, Logger } from "./types.js";
 
 /** The context of all controllers. All that write Events share one sequence of names. */
-export function createContext(deps: {
+export function createControllerContext(deps: {
   readonly client: Client;
   readonly informers: Informers;
   readonly clock: Clock;
-  readonly log: Log;
+  readonly log: Logger;
   readonly random: () => number;
-  readonly activity?: Activity;
+  readonly activity?: ActivityTracker;
   readonly heartbeats?: Heartbeats;
   readonly journal?: DecisionJournal;
   readonly goesOn?: boolean;
   readonly isBehind?: () => boolean;
   readonly isOldWork?: (() => boolean) | undefined;
   readonly begun?: Promise<void> | undefined;
-  readonly eventNames?: EventNames;
+  readonly eventNames?: EventNameGenerator;
   readonly longestRetryMs?: number;
 }): ControllerContext {
   const { client, informers, clock, log, random, goesOn, isBehind, isOldWork, begun, longestRetryMs } = deps;
   const activity = deps.activity ?? createActivity();
-  const eventNames = deps.eventNames ?? createEventNames();
+  const eventNames = deps.eventNames ?? createEventNameGenerator();
   const recorder = createRecorders({ client, clock, log, activity, eventNames, begun });
   return {
     client,
@@ -39,7 +39,7 @@ export function createContext(deps: {
     eventNames,
     heartbeats: deps.heartbeats ?? new Heartbeats(),
     journal: deps.journal ?? createJournal(clock),
-    queues: new QueueCounts(),
+    queues: new WorkQueueMetrics(),
     goesOn,
     isBehind,
     isOldWork,
@@ -51,4 +51,4 @@ export function createContext(deps: {
 export const controllerClient = (client: Client, name: string): Client => client.as(`system:serviceaccount:kube-system:${name}`, "kube-controller-manager");
 
 /** Writes nothing; for embedding and tests. */
-export const silentLog: Log = { debug() {}, info() {}, warn() {}, error() {} };
+export const silentLog: Logger = { debug() {}, info() {}, warn() {}, error() {} };

@@ -1,5 +1,5 @@
 import type { Event } from "./api.js";
-import { type Digest, digest, Recent } from "./recent.js";
+import { type Digest, digest, DigestLruCache } from "./recent.js";
 import { timestamp } from "./time.js";
 
 /** Sources: client-go tools/record/events_cache.go. */
@@ -10,7 +10,7 @@ const SPAM_BURST = 25;
 const SPAM_REFILL_MS = 300_000;
 
 /** The write for an Event: a new one, or a patch of an earlier one. `key` orders writes about one Event. */
-export interface Correlated {
+export interface EventCorrelateResult {
   readonly key: Digest;
   readonly event: Event;
   readonly patch?: { readonly count: number; readonly lastTimestamp: string; readonly message: string };
@@ -25,16 +25,16 @@ const countIn = (seen: RepeatedEvent): number => (typeof seen === "string" ? 1 :
 const join = (...parts: (string | undefined)[]): string => parts.map((part) => part ?? "").join("\u0000");
 
 /** Merges and drops the Events of one recorder, with the limits of client-go's EventCorrelator. */
-export class Correlator {
+export class EventCorrelator {
   /** The messages, and the time of the last one. Mostly there is one. */
-  private readonly groups = new Recent<Digest | readonly Digest[]>(CACHE_SIZE);
+  private readonly groups = new DigestLruCache<Digest | readonly Digest[]>(CACHE_SIZE);
   /** The time is that of the first Event. */
-  private readonly seen = new Recent<RepeatedEvent>(CACHE_SIZE);
+  private readonly seen = new DigestLruCache<RepeatedEvent>(CACHE_SIZE);
   /** The time is when the bucket of tokens is full again. */
-  private readonly buckets = new Recent<undefined>(CACHE_SIZE);
+  private readonly buckets = new DigestLruCache<undefined>(CACHE_SIZE);
 
   /** `newName` names a combined Event about `involved`. Undefined: the Event is dropped. Times are milliseconds since the epoch. */
-  correlate(event: Event, now: number, newName: (involved: string) => string): Correlated | undefined {
+  correlate(event: Event, now: number, newName: (involved: string) => string): EventCorrelateResult | undefined {
     const { involvedObject: o } = event;
     // One correlator has one source and one reporter, and a uid stands for kind, namespace and name.
     const involved = o.uid ? join(o.uid, o.apiVersion, event.type) : join(o.kind, o.namespace, o.name, "", o.apiVersion, event.type);
@@ -67,7 +67,7 @@ export class Correlator {
     }
 
     const before = this.seen.get(key);
-    let patch: Correlated["patch"];
+    let patch: EventCorrelateResult["patch"];
     if (before) {
       const count = countIn(before.value) + 1;
       observed = { ...observed, metadata: { ...observed.metadata, name: nameIn(before.value) }, firstTimestamp: timestamp(before.time), count };

@@ -6,13 +6,13 @@ import { type KubeObject, keyOf } from "./api.js";
 import { controllerOf } from "./podtemplate.js";
 
 /** The object that manages `dependent`, if it is of this kind and no other object has its name now. */
-export function findController<T extends KubeObject>(owners: Informer<T>, kind: string, dependent: KubeObject): T | undefined {
+export function resolveControllerRef<T extends KubeObject>(owners: Informer<T>, kind: string, dependent: KubeObject): T | undefined {
   const ref = controllerOf(dependent);
   const owner = ref?.kind === kind ? owners.get(dependent.metadata.namespace ?? "", ref.name) : undefined;
   return owner?.metadata.uid === ref?.uid ? owner : undefined;
 }
 
-interface OwnersOfDependents<T extends KubeObject> {
+interface EnqueueOwnersOptions<T extends KubeObject> {
   readonly owners: Informer<T>;
   readonly kind: string;
   selectorOf(owner: T): LabelSelector | undefined;
@@ -21,14 +21,14 @@ interface OwnersOfDependents<T extends KubeObject> {
 }
 
 /** Wakes the owner of a dependent that has changed. An orphan wakes all owners that may adopt it. */
-export function wakesOwners<T extends KubeObject>({
+export function enqueueOwnersHandler<T extends KubeObject>({
   owners,
   kind,
   selectorOf,
   wake,
-}: OwnersOfDependents<T>): Required<Omit<InformerHandler<KubeObject>, "canWait">> {
+}: EnqueueOwnersOptions<T>): Required<Omit<InformerHandler<KubeObject>, "canWait">> {
   const wakeController = (dependent: KubeObject): void => {
-    const owner = findController(owners, kind, dependent);
+    const owner = resolveControllerRef(owners, kind, dependent);
     if (owner) wake(keyOf(owner));
   };
   const look = (dependent: KubeObject): void => {

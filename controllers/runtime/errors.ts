@@ -5,21 +5,21 @@ interface StatusLike {
   details?: { causes?: { reason?: string }[] };
 }
 const statusOf = (error: unknown): StatusLike | undefined => (error as { status?: StatusLike } | undefined)?.status;
-const is = (error: unknown, reason: string): boolean => statusOf(error)?.reason === reason;
+const hasReason = (error: unknown, reason: string): boolean => statusOf(error)?.reason === reason;
 
-export const isNotFound = (error: unknown): boolean => is(error, "NotFound");
-export const isAlreadyExists = (error: unknown): boolean => is(error, "AlreadyExists");
-export const isConflict = (error: unknown): boolean => is(error, "Conflict");
-export const isInvalid = (error: unknown): boolean => is(error, "Invalid");
-export const isForbidden = (error: unknown): boolean => is(error, "Forbidden");
+export const isNotFound = (error: unknown): boolean => hasReason(error, "NotFound");
+export const isAlreadyExists = (error: unknown): boolean => hasReason(error, "AlreadyExists");
+export const isConflict = (error: unknown): boolean => hasReason(error, "Conflict");
+export const isInvalid = (error: unknown): boolean => hasReason(error, "Invalid");
+export const isForbidden = (error: unknown): boolean => hasReason(error, "Forbidden");
 /** Whether an object cannot be created because its namespace is being deleted. */
 export const isNamespaceTerminating = (error: unknown): boolean =>
-  is(error, "Forbidden") && (statusOf(error)?.details?.causes ?? []).some((cause) => cause.reason === "NamespaceTerminating");
+  hasReason(error, "Forbidden") && (statusOf(error)?.details?.causes ?? []).some((cause) => cause.reason === "NamespaceTerminating");
 
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** An error handler that ignores some errors, and throws the others. */
-export const unless =
+export const ignoreErrors =
   (...harmless: readonly ((error: unknown) => boolean)[]) =>
   (error: unknown): undefined => {
     if (!harmless.some((isHarmless) => isHarmless(error))) throw error;
@@ -28,7 +28,7 @@ export const unless =
 /** Several errors as one, in Go's format: one stays as it is, several are in brackets, repeated texts appear once. Returns undefined for none. */
 export function aggregate(errors: readonly unknown[]): Error | undefined {
   if (errors.length === 0) return undefined;
-  if (errors.length === 1) return errors[0] instanceof Error ? errors[0] : new Error(messageOf(errors[0]));
-  const texts = [...new Set(errors.map(messageOf))];
+  if (errors.length === 1) return errors[0] instanceof Error ? errors[0] : new Error(errorMessage(errors[0]));
+  const texts = [...new Set(errors.map(errorMessage))];
   return new Error(texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`, { cause: errors });
 }

@@ -5,13 +5,13 @@ import type { Event } from "./api.js";
 import { isAlreadyExists } from "./errors.js";
 
 /** A new name for an Event about an object called `about`, at `now` (milliseconds since the epoch). */
-export type EventNames = (about: string, now: number) => string;
+export type EventNameGenerator = (about: string, now: number) => string;
 
 /**
  * `<object>.<unix nanoseconds in hex>`, as in client-go. All components of a cluster share one sequence, so that two Events never get one name. Source:
  * client-go tools/record/util GenerateEventName.
  */
-export function createEventNames(): EventNames {
+export function createEventNameGenerator(): EventNameGenerator {
   let last = 0n;
   return (about, now) => {
     const ns = BigInt(Math.trunc(now)) * 1_000_000n;

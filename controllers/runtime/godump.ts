@@ -11,20 +11,20 @@ type StructFields = Readonly<Record<string, unknown>>;
 const NIL = "<nil>";
 
 /** Prints the struct of a definition name (`io.k8s.api.core.v1.PodTemplateSpec`), with its type first. */
-export const goDump = (struct: string, value: object): string => `(${goType({ k: "struct", name: struct })})${structText(struct, value as StructFields)}`;
+export const goDump = (struct: string, value: object): string => `(${goType({ k: "struct", name: struct })})${dumpStruct(struct, value as StructFields)}`;
 
-function structText(name: string, value: StructFields): string {
+function dumpStruct(name: string, value: StructFields): string {
   const { fields } = mustStruct(name);
   const out: string[] = [];
   for (let i = 0; i < fields.length; i++) {
     const { inlineOf } = fields[i];
     if (inlineOf === undefined) {
-      out.push(fieldText(fields[i], value));
+      out.push(dumpField(fields[i], value));
       continue;
     }
     // an embedded struct is a field of its own in Go
     const inner: string[] = [];
-    for (; fields[i]?.inlineOf === inlineOf; i++) inner.push(fieldText(fields[i], value));
+    for (; fields[i]?.inlineOf === inlineOf; i++) inner.push(dumpField(fields[i], value));
     i--;
     out.push(`${bareName(inlineOf)}:(${goType({ k: "struct", name: inlineOf })}){${inner.join(" ")}}`);
   }
@@ -34,32 +34,32 @@ function structText(name: string, value: StructFields): string {
 /** `Name:(type)` of each printed field, and the text for an unset field: a cache of most of the text. */
 const labels = new WeakMap<FieldFact, readonly [label: string, unset: string]>();
 
-function fieldText(field: FieldFact, value: StructFields): string {
+function dumpField(field: FieldFact, value: StructFields): string {
   const { name, go, type, pointer } = field;
   let known = labels.get(field);
   if (!known) {
     const label = `${go}:(${pointer ? "*" : ""}${goType(type)})`;
-    known = [label, label + (pointer ? NIL : valueText(type, undefined))];
+    known = [label, label + (pointer ? NIL : dumpValue(type, undefined))];
     labels.set(field, known);
   }
   const given = value[name];
-  return given === undefined || given === null ? known[1] : known[0] + valueText(type, given);
+  return given === undefined || given === null ? known[1] : known[0] + dumpValue(type, given);
 }
 
-function valueText(type: TypeRef, value: unknown): string {
+function dumpValue(type: TypeRef, value: unknown): string {
   switch (type.k) {
     case "scalar":
       return String(value ?? (type.name === "string" ? "" : type.name === "bool" ? false : 0));
     case "special":
-      return specialText(type.name, value);
+      return dumpSpecialType(type.name, value);
     case "struct":
-      return structText(type.name, (value ?? {}) as StructFields);
+      return dumpStruct(type.name, (value ?? {}) as StructFields);
     case "list":
-      return Array.isArray(value) ? `[${value.map((item) => valueText(type.of, item)).join(" ")}]` : NIL;
+      return Array.isArray(value) ? `[${value.map((item) => dumpValue(type.of, item)).join(" ")}]` : NIL;
     case "map": {
       if (value === undefined || value === null) return NIL;
       const entries = Object.entries(value as StructFields).sort(([a], [b]) => (a < b ? -1 : 1));
-      return `map[${entries.map(([key, item]) => `${key}:${valueText(type.of, item)}`).join(" ")}]`;
+      return `map[${entries.map(([key, item]) => `${key}:${dumpValue(type.of, item)}`).join(" ")}]`;
     }
   }
 }
@@ -67,14 +67,14 @@ function valueText(type: TypeRef, value: unknown): string {
 /** Seconds from the year 1, where Go's clock begins, to 1970. */
 const UNIX_EPOCH = 62135596800;
 
-function specialText(name: string, value: unknown): string {
+function dumpSpecialType(name: string, value: unknown): string {
   switch (name) {
     case "IntOrString":
       return typeof value === "string"
         ? `{Type:(intstr.Type)1 IntVal:(int32)0 StrVal:(string)${value}}`
         : `{Type:(intstr.Type)0 IntVal:(int32)${value ?? 0} StrVal:(string)}`;
     case "Quantity":
-      return value === undefined || value === null ? quantityText({ unscaled: 0n, scale: 0, format: "" }) : quantityText(parseQuantity(String(value)));
+      return value === undefined || value === null ? dumpQuantity({ unscaled: 0n, scale: 0, format: "" }) : dumpQuantity(parseQuantity(String(value)));
     case "Time": {
       const seconds = typeof value === "string" ? Date.parse(value) / 1000 + UNIX_EPOCH : 0;
       return `{Time:(time.Time){wall:(uint64)0 ext:(int64)${seconds} loc:(*time.Location)${NIL}}}`;
@@ -88,12 +88,12 @@ function specialText(name: string, value: unknown): string {
 const WORD = 1n << 64n;
 
 /** The fields of a quantity in Go: an int64 and a scale where they can hold it, else a number of any size, in billionths. */
-function quantityText({ unscaled, scale, format, text = "", big }: Omit<Quantity, "format"> & { readonly format: string }): string {
+function dumpQuantity({ unscaled, scale, format, text = "", big }: Omit<Quantity, "format"> & { readonly format: string }): string {
   const small = big ? "{value:(int64)0 scale:(resource.Scale)0}" : `{value:(int64)${unscaled} scale:(resource.Scale)${scale}}`;
-  return `{i:(resource.int64Amount)${small} d:(resource.infDecAmount){Dec:(*inf.Dec)${big ? bigText(unscaled * 10n ** BigInt(scale + 9)) : NIL}} s:(string)${text} Format:(resource.Format)${format}}`;
+  return `{i:(resource.int64Amount)${small} d:(resource.infDecAmount){Dec:(*inf.Dec)${big ? dumpBigDecimal(unscaled * 10n ** BigInt(scale + 9)) : NIL}} s:(string)${text} Format:(resource.Format)${format}}`;
 }
 
-function bigText(billionths: bigint): string {
+function dumpBigDecimal(billionths: bigint): string {
   const words: bigint[] = [];
   for (let rest = billionths < 0n ? -billionths : billionths; rest > 0n; rest /= WORD) words.push(rest % WORD);
   return `{unscaled:(big.Int){neg:(bool)${billionths < 0n} abs:(big.nat)[${words.join(" ")}]} scale:(inf.Scale)9}`;

@@ -1,5 +1,5 @@
 /** intstr.GetScaledValueFromIntOrPercent: a number stays as it is, a percentage of `total` is rounded up or down. */
-export function scaled(value: number | string | undefined, total: number, up: boolean): number {
+export function scaledValueFromIntOrPercent(value: number | string | undefined, total: number, up: boolean): number {
   if (value === undefined) return 0;
   if (typeof value === "number") return value;
   const percent = Number(/^(-?\d+)%$/.exec(value)?.[1] ?? 0);

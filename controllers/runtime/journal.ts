@@ -3,7 +3,7 @@
  */
 import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
-import { type Phrase, sameValue } from "./phrase.js";
+import { type Phrase, phraseValuesEqual } from "./phrase.js";
 import type { Clock } from "./types.js";
 
 /** The name of an object, whether the object exists or not. */
@@ -70,14 +70,14 @@ export const MAX_STATEMENTS = 16;
 const NONE: readonly DecisionStatement[] = [];
 
 /** Whether both name the same object. */
-export const sameNamed = (a: NamedObject, b: NamedObject): boolean => a.name === b.name && a.kind === b.kind && (a.namespace ?? "") === (b.namespace ?? "");
+export const isSameObject = (a: NamedObject, b: NamedObject): boolean => a.name === b.name && a.kind === b.kind && (a.namespace ?? "") === (b.namespace ?? "");
 /** Whether two statements are the same, but for the time of `next`. */
-const alike = (a: DecisionStatement, b: DecisionStatement): boolean =>
-  sameValue(a.state, b.state) && sameValue(a.because, b.because) && sameValue(a.rule, b.rule) && sameNamed(a.about, b.about);
-const sameNames = (a: readonly NamedObject[] = [], b: readonly NamedObject[] = []): boolean =>
-  a.length === b.length && a.every((named, i) => sameNamed(named, b[i]));
+const isSameStatement = (a: DecisionStatement, b: DecisionStatement): boolean =>
+  phraseValuesEqual(a.state, b.state) && phraseValuesEqual(a.because, b.because) && phraseValuesEqual(a.rule, b.rule) && isSameObject(a.about, b.about);
+const areSameObjects = (a: readonly NamedObject[] = [], b: readonly NamedObject[] = []): boolean =>
+  a.length === b.length && a.every((named, i) => isSameObject(named, b[i]));
 const unchanged = (a: DecisionStatement, b: DecisionStatement): boolean =>
-  alike(a, b) && a.next?.at === b.next?.at && sameValue(a.unblocks, b.unblocks) && sameNames(a.waitsFor, b.waitsFor);
+  isSameStatement(a, b) && a.next?.at === b.next?.at && phraseValuesEqual(a.unblocks, b.unblocks) && areSameObjects(a.waitsFor, b.waitsFor);
 
 /** What a source decides about the objects of one kind. */
 export const explainKind =
@@ -87,7 +87,7 @@ export const explainKind =
     return object ? explain(object) : NONE;
   };
 
-class KeptNotes implements DecisionNotes {
+class ComponentNotes implements DecisionNotes {
   private readonly kept = new Map<string, readonly ControllerDecision[]>();
 
   constructor(
@@ -109,7 +109,7 @@ class KeptNotes implements DecisionNotes {
     const slash = key.indexOf("/");
     const of: NamedObject = slash < 0 ? { kind: this.kind, name: key } : { kind: this.kind, namespace: key.slice(0, slash), name: key.slice(slash + 1) };
     const decisions = statements.slice(0, MAX_STATEMENTS).map((statement): ControllerDecision => {
-      const since = statement.since ?? before?.find((earlier) => alike(earlier, statement))?.since ?? now;
+      const since = statement.since ?? before?.find((earlier) => isSameStatement(earlier, statement))?.since ?? now;
       return { ...statement, by: this.by, of, since };
     });
     if (!before && this.kept.size >= this.maxKeys) this.kept.delete(this.kept.keys().next().value as string);
@@ -119,7 +119,7 @@ class KeptNotes implements DecisionNotes {
   *about(object: NamedObject): Iterable<ControllerDecision> {
     const own = object.kind === this.kind ? this.kept.get(object.namespace ? `${object.namespace}/${object.name}` : object.name) : undefined;
     if (own) yield* own;
-    for (const decisions of this.kept.values()) if (decisions !== own) for (const decision of decisions) if (sameNamed(decision.about, object)) yield decision;
+    for (const decisions of this.kept.values()) if (decisions !== own) for (const decision of decisions) if (isSameObject(decision.about, object)) yield decision;
   }
 }
 
@@ -128,7 +128,7 @@ export function createJournal(clock: Clock, maxKeys = MAX_KEYS): DecisionJournal
   const asked: ((object: NamedObject) => Iterable<ControllerDecision>)[] = [];
   return {
     notes(by, kind) {
-      const notes = new KeptNotes(clock, by, kind, maxKeys);
+      const notes = new ComponentNotes(clock, by, kind, maxKeys);
       asked.push((object) => notes.about(object));
       return notes;
     },

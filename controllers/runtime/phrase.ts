@@ -14,19 +14,19 @@ export const say = (english: TemplateStringsArray, ...values: readonly PhraseVal
 const ALONE = ["", ""];
 
 /** Text that is the same in all languages: messages of the API server, and names. */
-export const quoted = (text: string): Phrase => ({ english: ALONE, values: [text] });
+export const verbatim = (text: string): Phrase => ({ english: ALONE, values: [text] });
 
 /** `a, b, c` */
-export const joined = ([first, ...others]: readonly Phrase[]): Phrase => others.reduce((all, one) => say`${all}, ${one}`, first ?? quoted(""));
+export const joinPhrases = ([first, ...others]: readonly Phrase[]): Phrase => others.reduce((all, one) => say`${all}, ${one}`, first ?? verbatim(""));
 
 const isPhrase = (value: PhraseValue): value is Phrase => typeof value === "object";
 
 /** Whether both say the same. Phrases of the same place in the code share their English text. */
-export const sameValue = (a: PhraseValue, b: PhraseValue): boolean =>
-  a === b || (isPhrase(a) && isPhrase(b) && a.english === b.english && a.values.every((value, i) => sameValue(value, b.values[i])));
+export const phraseValuesEqual = (a: PhraseValue, b: PhraseValue): boolean =>
+  a === b || (isPhrase(a) && isPhrase(b) && a.english === b.english && a.values.every((value, i) => phraseValuesEqual(value, b.values[i])));
 
 /** The phrase in English. */
 export const inEnglish = ({ english, values }: Phrase): string =>
-  english.map((text, i) => (i === 0 ? text : `${sayValue(values[i - 1], inEnglish)}${text}`)).join("");
+  english.map((text, i) => (i === 0 ? text : `${formatPhraseValue(values[i - 1], inEnglish)}${text}`)).join("");
 
-export const sayValue = (value: PhraseValue, say: (phrase: Phrase) => string): string => (isPhrase(value) ? say(value) : String(value));
+export const formatPhraseValue = (value: PhraseValue, say: (phrase: Phrase) => string): string => (isPhrase(value) ? say(value) : String(value));

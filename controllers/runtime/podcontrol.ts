@@ -1,7 +1,7 @@
 /** Makes and deletes pods for a controller, with upstream's Events. Source: pkg/controller/controller_utils.go RealPodControl. */
 import type { ResourceClient } from "../../client/client.js";
 import { type Gvk, type KubeObject, type Pod, withGvk } from "./api.js";
-import { isNamespaceTerminating, isNotFound, messageOf } from "./errors.js";
+import { isNamespaceTerminating, isNotFound, errorMessage } from "./errors.js";
 import type { EventRecorder } from "./types.js";
 
 interface PodControl {
@@ -23,7 +23,7 @@ export function createPodControl(pods: ResourceClient<Pod>, recorder: EventRecor
         created = await pods.create(parent.metadata.namespace ?? "", pod);
       } catch (error) {
         if (isNamespaceTerminating(error)) return;
-        record(parent, "Warning", "FailedCreate", `Error creating: ${messageOf(error)}`);
+        record(parent, "Warning", "FailedCreate", `Error creating: ${errorMessage(error)}`);
         throw error;
       }
       record(parent, "Normal", "SuccessfulCreate", `Created pod: ${created.metadata.name}`);
@@ -33,8 +33,8 @@ export function createPodControl(pods: ResourceClient<Pod>, recorder: EventRecor
         await pods.delete(parent.metadata.namespace ?? "", name);
       } catch (error) {
         if (isNotFound(error)) return;
-        record(parent, "Warning", "FailedDelete", `Error deleting: ${messageOf(error)}`);
-        throw new Error(`unable to delete pods: ${messageOf(error)}`);
+        record(parent, "Warning", "FailedDelete", `Error deleting: ${errorMessage(error)}`);
+        throw new Error(`unable to delete pods: ${errorMessage(error)}`);
       }
       record(parent, "Normal", "SuccessfulDelete", `Deleted pod: ${name}`);
     },

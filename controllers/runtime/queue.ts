@@ -1,16 +1,16 @@
 import type { Informer } from "../../client/client.js";
 import { type KubeObject, splitKey } from "./api.js";
 import { exponentialBackoff } from "./backoff.js";
-import { QueueCounts } from "./queuecounts.js";
-import type { ControllerContext, WorkQueue, QueueOptions, Repeats, RunningController, Timer } from "./types.js";
-import { WaitingKeys } from "./waitingkeys.js";
+import { WorkQueueMetrics } from "./queuecounts.js";
+import type { ControllerContext, WorkQueue, QueueOptions, RecurringTimerKind, RunningController, Timer } from "./types.js";
+import { PendingKeys } from "./waitingkeys.js";
 
 /** From this number of pods on, a key waits: about ten times as long as its reconcile takes. */
-const LARGE = 500;
-const WAIT_MS_A_POD = 0.03;
+const LARGE_WORKLOAD_PODS = 500;
+const DELAY_MS_PER_POD = 0.03;
 
 /** Whether more work may begin in this turn, after `begun` pieces. A few always may, so that no controller waits for the others. */
-export const mayBegin = (ctx: Pick<ControllerContext, "isBehind">, begun: number): boolean => begun < 2 || !ctx.isBehind?.();
+export const canStartWork = (ctx: Pick<ControllerContext, "isBehind">, begun: number): boolean => begun < 2 || !ctx.isBehind?.();
 
 /** `sizeOf` for a queue whose keys name objects that tell their size. */
 export const sizeBy =
@@ -25,24 +25,24 @@ export const sizeBy =
  * The work queue of one controller, first come, first served. A key waits at most once and runs at most once at a time. Work starts after the current turn, so
  * that all changes of one turn cause one reconcile.
  */
-export function createQueue(
+export function createWorkQueue(
   ctx: Pick<ControllerContext, "clock" | "log" | "activity"> & Partial<Pick<ControllerContext, "queues" | "longestRetryMs" | "isBehind" | "isOldWork">>,
   options: QueueOptions,
 ): WorkQueue {
   const workers = options.workers ?? 1;
   const backoff = exponentialBackoff(undefined, ctx.longestRetryMs);
-  const { patienceMs } = options;
-  const count = (ctx.queues ?? new QueueCounts()).of(options.name);
+  const { batchDelayMs: patienceMs } = options;
+  const count = (ctx.queues ?? new WorkQueueMetrics()).of(options.name);
   /**
    * Keys that need work, and since when: they wait, or were added again while they run. Each holds one count of `ctx.activity`; those of a patient queue share
    * one.
    */
   const dirty = new Map<string, number>();
   const running = new Set<string>();
-  const waiting = new WaitingKeys();
+  const waiting = new PendingKeys();
   /** The waiting keys of a patient queue that do not wait for a quiet moment. */
   const urgent = new Set<string>();
-  const delayed = new Map<string, { due: number; timer: Timer; repeats?: Repeats }>();
+  const delayed = new Map<string, { due: number; timer: Timer; repeats?: RecurringTimerKind }>();
   /** What starts the next work: the end of this turn, a quiet moment, or both. */
   const scheduled = { soon: false, quiet: false };
   let stopped = false;
@@ -64,18 +64,18 @@ export function createQueue(
 
   const pump = (): void => {
     if (stopped) return;
-    waiting.take((taken) => running.size < workers && mayBegin(ctx, taken), work);
+    waiting.take((taken) => running.size < workers && canStartWork(ctx, taken), work);
     schedule();
   };
 
   const line = (key: string): void => {
     waiting.add(key);
-    if (options.patient?.(key) === false) urgent.add(key);
+    if (options.canDelay?.(key) === false) urgent.add(key);
   };
 
   const enqueue = (key: string): void => {
     const size = options.sizeOf?.(key) ?? 0;
-    if (size < LARGE) {
+    if (size < LARGE_WORKLOAD_PODS) {
       line(key);
       return;
     }
@@ -85,7 +85,7 @@ export function createQueue(
       if (!stopped) line(key);
       schedule();
       if (patienceMs !== undefined) ctx.activity.end();
-    }, size * WAIT_MS_A_POD);
+    }, size * DELAY_MS_PER_POD);
   };
 
   const work = async (key: string): Promise<void> => {
@@ -122,15 +122,15 @@ export function createQueue(
       count.adds++;
       count.depth++;
       if (patienceMs === undefined) ctx.activity.begin();
-    } else if (isOld || !waiting.removeOld(key)) return;
+    } else if (isOld || !waiting.removeLowPriority(key)) return;
     // A running key waits again when it is done.
     if (running.has(key)) return;
-    if (isOld) waiting.addOld(key);
+    if (isOld) waiting.addLowPriority(key);
     else enqueue(key);
     schedule();
   };
 
-  const addAfter = (key: string, ms: number, periodic?: Repeats): void => {
+  const addAfter = (key: string, ms: number, periodic?: RecurringTimerKind): void => {
     if (stopped) return;
     count.retries++;
     if (ms <= 0) {

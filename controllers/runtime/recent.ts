@@ -14,7 +14,7 @@ export function digest(text: string): Digest {
 }
 
 /** What is remembered about a text. */
-interface RecentValue<V> {
+interface DigestLruEntry<V> {
   /** Milliseconds since the epoch. */
   readonly time: number;
   readonly value: V;
@@ -25,7 +25,7 @@ const NONE = -1;
 const [NEXT, OLDER, NEWER, FIRST, LINKS] = [0, 1, 2, 3, 4];
 
 /** Forgets the entry that was not used for longest. It takes a quarter of the memory of a Map, as a cluster can have tens of thousands of these. */
-export class Recent<V> {
+export class DigestLruCache<V> {
   readonly #keys: Digest[] = [];
   readonly #times: number[] = [];
   readonly #values: V[] = [];
@@ -36,7 +36,7 @@ export class Recent<V> {
   /** `limit`: a power of two. */
   constructor(private readonly limit: number) {}
 
-  get(key: Digest): RecentValue<V> | undefined {
+  get(key: Digest): DigestLruEntry<V> | undefined {
     const place = this.#find(key);
     if (place === NONE) return undefined;
     this.#leave(place);

@@ -1,24 +1,24 @@
 import type { Client } from "../../client/client.js";
 import { EVENTS, type Event, type KubeObject } from "./api.js";
-import { type Correlated, Correlator } from "./correlator.js";
-import { isNamespaceTerminating, isNotFound, messageOf } from "./errors.js";
-import { createEvent, type EventNames } from "./eventnames.js";
+import { type EventCorrelateResult, EventCorrelator } from "./correlator.js";
+import { isNamespaceTerminating, isNotFound, errorMessage } from "./errors.js";
+import { createEvent, type EventNameGenerator } from "./eventnames.js";
 import type { Digest } from "./recent.js";
 import { timestamp } from "./time.js";
-import type { Activity, Clock, Log, EventRecorder } from "./types.js";
+import type { ActivityTracker, Clock, Logger, EventRecorder } from "./types.js";
 
 interface RecorderDeps {
   readonly client: Client;
   readonly clock: Clock;
-  readonly log: Log;
-  readonly activity: Activity;
-  readonly eventNames: EventNames;
+  readonly log: Logger;
+  readonly activity: ActivityTracker;
+  readonly eventNames: EventNameGenerator;
   /** Events are written from then on, because a server that starts has more urgent work. Undefined: at once. */
   readonly begun?: Promise<void> | undefined;
 }
 
 /** The user that writes a component's Events, and its field manager. */
-function identity(component: string, host: string | undefined): [user: string, manager: string] {
+function recorderIdentity(component: string, host: string | undefined): [user: string, manager: string] {
   if (component === "kubelet") return [`system:node:${host ?? ""}`, "kubelet"];
   if (component === "default-scheduler") return ["system:kube-scheduler", "kube-scheduler"];
   // upstream's disruption controller uses the name of the whole manager
@@ -44,15 +44,15 @@ export function createRecorders(deps: RecorderDeps): (component: string, host?: 
 }
 
 function createRecorder(deps: RecorderDeps, component: string, host: string | undefined): EventRecorder {
-  const events = deps.client.as(...identity(component, host)).resource<Event>(EVENTS);
-  const correlator = new Correlator();
+  const events = deps.client.as(...recorderIdentity(component, host)).resource<Event>(EVENTS);
+  const correlator = new EventCorrelator();
   const inFlight = new Map<Digest, Promise<void>>();
   let hasBegun = deps.begun === undefined;
   void deps.begun?.then(() => {
     hasBegun = true;
   });
 
-  const write = async ({ key, event, patch }: Correlated): Promise<void> => {
+  const write = async ({ key, event, patch }: EventCorrelateResult): Promise<void> => {
     const { namespace = "" } = event.metadata;
     // earlier writes about the Event have ended, so its final name is known
     const name = correlator.nameOf(key) ?? event.metadata.name ?? "";
@@ -69,11 +69,11 @@ function createRecorder(deps: RecorderDeps, component: string, host: string | un
       const free = await createEvent(events, event, name, () => deps.eventNames(event.involvedObject.name ?? "", deps.clock.now()));
       if (free !== name) correlator.rename(key, free);
     } catch (error) {
-      if (!isNamespaceTerminating(error)) deps.log.debug({ component, event: name, error: messageOf(error) }, "the server rejected an event");
+      if (!isNamespaceTerminating(error)) deps.log.debug({ component, event: name, error: errorMessage(error) }, "the server rejected an event");
     }
   };
 
-  const send = (result: Correlated): void => {
+  const send = (result: EventCorrelateResult): void => {
     deps.activity.begin();
     const before = inFlight.get(result.key);
     const written = (before ? before.then(() => write(result)) : write(result)).then(() => {

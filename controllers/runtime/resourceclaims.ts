@@ -2,13 +2,13 @@
 import type { Informer } from "../../client/client.js";
 import type * as core from "../../kinds/schema/api/core.v1.js";
 import type * as v1 from "../../kinds/schema/api/resource.v1.js";
-import type { As, Pod } from "./api.js";
+import type { WithObjectMeta, Pod } from "./api.js";
 import { controllerOf } from "./podtemplate.js";
 
-export type ResourceClaim = As<v1.ResourceClaim>;
-export type ResourceClaimTemplate = As<v1.ResourceClaimTemplate>;
-export type DeviceClass = As<v1.DeviceClass>;
-export type ResourceSlice = As<v1.ResourceSlice>;
+export type ResourceClaim = WithObjectMeta<v1.ResourceClaim>;
+export type ResourceClaimTemplate = WithObjectMeta<v1.ResourceClaimTemplate>;
+export type DeviceClass = WithObjectMeta<v1.DeviceClass>;
+export type ResourceSlice = WithObjectMeta<v1.ResourceSlice>;
 
 const ref = (resource: string) => ({ group: "resource.k8s.io", version: "v1", resource });
 export const RESOURCE_CLAIMS = ref("resourceclaims");
@@ -19,7 +19,7 @@ export const RESOURCE_SLICES = ref("resourceslices");
 /** The claim for an entry of a pod. `own`: it was made for the pod; "missing": it is not made yet; "unneeded": the pod needs none. */
 type PodClaimReference = { readonly name: string; readonly own: boolean } | "missing" | "unneeded";
 
-export function referenceOf(pod: Pod, entry: core.PodResourceClaim): PodClaimReference {
+export function resolvePodClaim(pod: Pod, entry: core.PodResourceClaim): PodClaimReference {
   if (entry.resourceClaimName) return { name: entry.resourceClaimName, own: false };
   const made = pod.status?.resourceClaimStatuses?.find((status) => status.name === entry.name);
   if (!made) return "missing";
@@ -30,22 +30,22 @@ export function referenceOf(pod: Pod, entry: core.PodResourceClaim): PodClaimRef
 export const usesClaims = ({ spec, status }: Pod): boolean => spec.resourceClaims !== undefined || status?.extendedResourceClaimStatus !== undefined;
 
 /** The known names of the claims that a pod uses. */
-export function claimNamesOf(pod: Pod): string[] {
+export function podClaimNames(pod: Pod): string[] {
   const names = (pod.spec.resourceClaims ?? []).flatMap((entry) => {
-    const reference = referenceOf(pod, entry);
+    const reference = resolvePodClaim(pod, entry);
     return typeof reference === "object" ? [reference.name] : [];
   });
   const extended = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
   return extended ? [...names, extended] : names;
 }
 
-export const isFor = (pod: Pod, claim: ResourceClaim): boolean => controllerOf(claim)?.uid === pod.metadata.uid;
+export const isClaimForPod = (pod: Pod, claim: ResourceClaim): boolean => controllerOf(claim)?.uid === pod.metadata.uid;
 
 const BY_CLAIM = "resourceclaim/claim";
 
-/** Adds the index for `podsOf`. */
+/** Adds the index for `podsUsingClaim`. */
 export const addClaimIndex = (pods: Informer<Pod>): void =>
-  pods.addIndex(BY_CLAIM, (pod) => (usesClaims(pod) ? claimNamesOf(pod).map((name) => `${pod.metadata.namespace}/${name}`) : []));
+  pods.addIndex(BY_CLAIM, (pod) => (usesClaims(pod) ? podClaimNames(pod).map((name) => `${pod.metadata.namespace}/${name}`) : []));
 
 /** The pods that use a claim; `key` is its namespace and name. */
-export const podsOf = (pods: Informer<Pod>, key: string): readonly Pod[] => pods.byIndex(BY_CLAIM, key);
+export const podsUsingClaim = (pods: Informer<Pod>, key: string): readonly Pod[] => pods.byIndex(BY_CLAIM, key);

@@ -3,7 +3,7 @@ import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "./api.js";
 
 /** Each index costs a little for each change of an object. Clusters select by a few keys, such as `app`. */
-const MOST_INDEXES = 16;
+const MAX_LABEL_INDEXES = 16;
 
 /** The keys of labels for which an informer has an index. */
 const indexed = new WeakMap<object, Set<string>>();
@@ -13,14 +13,14 @@ export const byName = (a: KubeObject, b: KubeObject): number => ((a.metadata.nam
 function hasIndex<T extends KubeObject>(informer: Informer<T>, key: string): boolean {
   const keys = indexed.get(informer) ?? new Set<string>();
   indexed.set(informer, keys);
-  if (keys.has(key) || keys.size === MOST_INDEXES) return keys.has(key);
+  if (keys.has(key) || keys.size === MAX_LABEL_INDEXES) return keys.has(key);
   keys.add(key);
   informer.addIndex(`label/${key}`, ({ metadata: { namespace, labels } }) => (labels?.[key] === undefined ? [] : [`${namespace}/${labels[key]}`]));
   return true;
 }
 
 /** The objects of a namespace that `matches` accepts, sorted by name. `wanted`: labels that all of them have. */
-export function selectedIn<T extends KubeObject>(
+export function listByLabels<T extends KubeObject>(
   informer: Informer<T>,
   namespace: string,
   wanted: Readonly<Record<string, string>> | undefined,
@@ -36,7 +36,7 @@ export function selectedIn<T extends KubeObject>(
 }
 
 const BY_SELECTOR = "selector";
-const groupOf = (namespace = "", label: readonly string[] = []): string => `${namespace}/${label.join("=")}`;
+const selectorIndexKey = (namespace = "", label: readonly string[] = []): string => `${namespace}/${label.join("=")}`;
 
 /**
  * The other way round: returns a function that finds the objects whose selector may match some labels, sorted by name. `wantedBy`: labels that an object's
@@ -46,10 +46,10 @@ export function indexBySelector<T extends KubeObject>(
   informer: Informer<T>,
   wantedBy: (object: T) => Readonly<Record<string, string>> | undefined,
 ): (labelled: KubeObject) => T[] {
-  informer.addIndex(BY_SELECTOR, (object) => [groupOf(object.metadata.namespace, Object.entries(wantedBy(object) ?? {})[0])]);
+  informer.addIndex(BY_SELECTOR, (object) => [selectorIndexKey(object.metadata.namespace, Object.entries(wantedBy(object) ?? {})[0])]);
   return ({ metadata: { namespace, labels = {} } }) => {
-    const found = [...informer.byIndex(BY_SELECTOR, groupOf(namespace))];
-    for (const key in labels) found.push(...informer.byIndex(BY_SELECTOR, groupOf(namespace, [key, labels[key]])));
+    const found = [...informer.byIndex(BY_SELECTOR, selectorIndexKey(namespace))];
+    for (const key in labels) found.push(...informer.byIndex(BY_SELECTOR, selectorIndexKey(namespace, [key, labels[key]])));
     return found.sort(byName);
   };
 }

@@ -1,7 +1,7 @@
 import type { LabelSelector } from "../../kinds/schema/api/meta.v1.js";
 
 /** A selector as Go prints it. Source: the generated String method of metav1.LabelSelector. */
-export function selectorText(selector: LabelSelector | null | undefined): string {
+export function formatLabelSelectorAsGo(selector: LabelSelector | null | undefined): string {
   if (!selector) return "nil";
   const labels = Object.entries(selector.matchLabels ?? {})
     .sort(([a], [b]) => (a < b ? -1 : 1))

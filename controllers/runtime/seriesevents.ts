@@ -4,7 +4,7 @@
  */
 import type { Client } from "../../client/client.js";
 import { EVENTS, type Event, type KubeObject } from "./api.js";
-import { isNotFound, messageOf } from "./errors.js";
+import { isNotFound, errorMessage } from "./errors.js";
 import { createEvent } from "./eventnames.js";
 import { type Digest, digest } from "./recent.js";
 import { microTimestamp } from "./time.js";
@@ -13,7 +13,7 @@ import type { ControllerContext } from "./types.js";
 /** How long an Event without repetition is remembered, in milliseconds. */
 const WINDOW_MS = 6 * 60_000;
 /** Most Events that are remembered: the limit of client-go for the older kind. */
-const REMEMBERED = 4096;
+const CACHE_SIZE = 4096;
 /** Most bytes in a note. */
 const NOTE_LIMIT = 1024;
 
@@ -33,9 +33,9 @@ interface RelatedObjects {
   readonly related: KubeObject;
 }
 
-export type SeriesEvents = (about: KubeObject | RelatedObjects, type: "Normal" | "Warning", reason: string, action: string, note: string) => void;
+export type EventSeriesRecorder = (about: KubeObject | RelatedObjects, type: "Normal" | "Warning", reason: string, action: string, note: string) => void;
 
-function referenceTo({ kind = "Pod", apiVersion = "v1", metadata }: KubeObject): Event["involvedObject"] {
+function objectReference({ kind = "Pod", apiVersion = "v1", metadata }: KubeObject): Event["involvedObject"] {
   const { namespace, name, uid, resourceVersion } = metadata;
   return { kind, namespace, name, uid, apiVersion, resourceVersion };
 }
@@ -43,13 +43,13 @@ function referenceTo({ kind = "Pod", apiVersion = "v1", metadata }: KubeObject):
 const truncateNote = (note: string): string => (note.length <= NOTE_LIMIT ? note : `${note.slice(0, NOTE_LIMIT - 4)} ...`);
 
 /** `component` is the reporter, such as `default-scheduler`. Never throws, never waits. */
-export function createSeriesEvents(ctx: ControllerContext, client: Client, component: string): SeriesEvents {
+export function createEventSeriesRecorder(ctx: ControllerContext, client: Client, component: string): EventSeriesRecorder {
   const events = client.resource<Event>(EVENTS);
   const seen = new Map<Digest, SeriesRecord>();
   const forget = (now: number): void => {
     // The oldest come first: an entry that is used moves to the end.
     for (const [key, entry] of seen) {
-      if (seen.size < REMEMBERED && entry.last + WINDOW_MS > now) break;
+      if (seen.size < CACHE_SIZE && entry.last + WINDOW_MS > now) break;
       seen.delete(key);
     }
   };
@@ -59,7 +59,7 @@ export function createSeriesEvents(ctx: ControllerContext, client: Client, compo
     try {
       return await run();
     } catch (error) {
-      ctx.log.debug({ component, error: messageOf(error) }, "the server rejected an event");
+      ctx.log.debug({ component, error: errorMessage(error) }, "the server rejected an event");
       return undefined;
     } finally {
       ctx.activity.end();
@@ -69,8 +69,8 @@ export function createSeriesEvents(ctx: ControllerContext, client: Client, compo
     const { regarding, related } = "regarding" in about ? (about as RelatedObjects) : { regarding: about as KubeObject, related: undefined };
     const now = ctx.clock.now();
     forget(now);
-    const involvedObject = referenceTo(regarding);
-    const relatedObject = related && referenceTo(related);
+    const involvedObject = objectReference(regarding);
+    const relatedObject = related && objectReference(related);
     const key = digest([type, action, reason, ...[involvedObject, relatedObject].flatMap((o) => [o?.uid, o?.resourceVersion])].join("/"));
     const { name: object = "" } = regarding.metadata;
     // Events about cluster-scoped objects are in the default namespace.

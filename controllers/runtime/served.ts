@@ -7,7 +7,7 @@ export interface ServedResource extends ResourceRef {
 }
 
 /** Names a resource without its version. */
-export const idOf = ({ group, resource }: ResourceRef): string => `${group}/${resource}`;
+export const groupResourceKey = ({ group, resource }: ResourceRef): string => `${group}/${resource}`;
 
 /** Whether a watch of one resource also serves for the other. */
 const isSameResource = (a: ServedResource, b: ServedResource | undefined): boolean =>
@@ -21,14 +21,14 @@ export interface ServedResources {
 }
 
 /** What watches the objects of a resource. */
-export interface FollowedResource {
+export interface WatchedResource {
   readonly resource: ServedResource;
   stop(): void;
 }
 
 /** Stops what follows resources that are no longer wanted, and returns the wanted ones that nothing follows yet. */
-export function unfollowOthers(followed: Map<string, FollowedResource>, wanted: readonly ServedResource[]): ServedResource[] {
-  const byId = new Map(wanted.map((resource) => [idOf(resource), resource]));
+export function syncWatchedResources(followed: Map<string, WatchedResource>, wanted: readonly ServedResource[]): ServedResource[] {
+  const byId = new Map(wanted.map((resource) => [groupResourceKey(resource), resource]));
   for (const [id, { resource, stop }] of followed) {
     if (isSameResource(resource, byId.get(id))) continue;
     stop();

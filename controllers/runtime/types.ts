@@ -1,9 +1,9 @@
 import type { Heartbeats } from "./heartbeats.js";
 import type { Client, Informers } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
-import type { EventNames } from "./eventnames.js";
+import type { EventNameGenerator } from "./eventnames.js";
 import type { DecisionJournal } from "./journal.js";
-import type { QueueCounts } from "./queuecounts.js";
+import type { WorkQueueMetrics } from "./queuecounts.js";
 
 /** A timer, opaque. */
 export type Timer = unknown;
@@ -12,19 +12,19 @@ export type Timer = unknown;
  * Timers that repeat while the cluster runs. A clock that moves until no work is left does not stop for them. `periodic`: internal work (leases, resyncs).
  * `scheduled`: work that users wait for, such as the next run of a CronJob.
  */
-export type Repeats = "periodic" | "scheduled";
+export type RecurringTimerKind = "periodic" | "scheduled";
 
 /** The source of all time. Tests stop it and move it, so no controller may use Date or the global timers. */
 export interface Clock {
   /** Milliseconds since the epoch. Deadlines are computed from it, so it must not go back: `steadyClock` wraps a clock that may. */
   now(): number;
   /** `repeats`: the timer repeats, and does not count as work that is left. */
-  setTimeout(run: () => void, ms: number, repeats?: Repeats): Timer;
+  setTimeout(run: () => void, ms: number, repeats?: RecurringTimerKind): Timer;
   clearTimeout(timer: Timer | undefined): void;
 }
 
 /** The log of the controllers; compatible with pino. */
-export interface Log {
+export interface Logger {
   debug(fields: object, message: string): void;
   info(fields: object, message: string): void;
   warn(fields: object, message: string): void;
@@ -43,11 +43,11 @@ export interface ControllerContext {
   readonly client: Client;
   readonly informers: Informers;
   readonly clock: Clock;
-  readonly log: Log;
+  readonly log: Logger;
   /** `component` is the Event's source: `statefulset-controller`, `default-scheduler`, `kubelet`; `host` only for kubelets. */
   recorder(component: string, host?: string): EventRecorder;
   /** For components that write Events without a recorder, so that all names of Events differ. */
-  readonly eventNames: EventNames;
+  readonly eventNames: EventNameGenerator;
   readonly heartbeats: Heartbeats;
   /** Where components state what they hold back, and why. */
   readonly journal: DecisionJournal;
@@ -60,15 +60,15 @@ export interface ControllerContext {
   /** Whether the work that is queued right now is only the first look at an object after a restart. It waits for all other work. */
   readonly isOldWork?: (() => boolean) | undefined;
   /** Counts work in progress, so that `settle` knows when the control plane is at rest. */
-  readonly activity: Activity;
+  readonly activity: ActivityTracker;
   /** The counts of all queues, for /metrics. */
-  readonly queues: QueueCounts;
+  readonly queues: WorkQueueMetrics;
   /** The longest time in milliseconds before a queue tries a failed key again; absent: client-go's 1000 s. */
   readonly longestRetryMs?: number;
 }
 
 /** Work that is queued or running. Timers in the future do not count as work. */
-export interface Activity {
+export interface ActivityTracker {
   begin(): void;
   end(): void;
   readonly busy: boolean;
@@ -83,7 +83,7 @@ export interface Activity {
 
 /** The next step after a reconcile: none, or another reconcile of the key after this time. `periodic`: as `repeats` of a Clock's timers. */
 // biome-ignore lint/suspicious/noConfusingVoidType: an async function that returns nothing is the usual reconcile
-export type ReconcileResult = { readonly requeueAfterMs: number; readonly periodic?: Repeats } | undefined | void;
+export type ReconcileResult = { readonly requeueAfterMs: number; readonly periodic?: RecurringTimerKind } | undefined | void;
 
 /**
  * Reconciles one key (`namespace/name`, or `name`): reads informers, decides (plan.ts), acts. After an error, the queue tries the key again with client-go's
@@ -94,7 +94,7 @@ export type Reconcile = (key: string) => Promise<ReconcileResult>;
 export interface WorkQueue {
   /** Reconciles the key soon; a key that waits is not added twice, and a running one runs again afterwards. */
   add(key: string): void;
-  addAfter(key: string, ms: number, periodic?: Repeats): void;
+  addAfter(key: string, ms: number, periodic?: RecurringTimerKind): void;
   stop(): void;
 }
 
@@ -103,9 +103,9 @@ export interface QueueOptions {
   /** How many keys run at a time; 1 by default. */
   readonly workers?: number;
   /** Milliseconds for which the queue waits for other work; absent: none. For summaries of many objects, where one reconcile can serve a hundred changes. */
-  readonly patienceMs?: number;
+  readonly batchDelayMs?: number;
   /** Which keys may wait that long; all by default. A key that may not wait starts the waiting ones too. */
-  patient?(key: string): boolean;
+  canDelay?(key: string): boolean;
   /** How many pods one reconcile of the key looks at. With hundreds, the key waits while other work goes on, so that one look serves many changes. */
   sizeOf?(key: string): number;
   readonly reconcile: Reconcile;

@@ -1,8 +1,8 @@
 /** Old work keeps the turns of the event loop short, because a new pod needs dozens of them. */
-const OLD_AT_ONCE = 32;
+const LOW_PRIORITY_BATCH = 32;
 
 /** The keys that wait in a queue, first come, first served. Old work comes last, as the first list does in controller-runtime's priority queue. */
-export class WaitingKeys {
+export class PendingKeys {
   readonly #fresh: string[] = [];
   readonly #old = new Set<string>();
 
@@ -14,12 +14,12 @@ export class WaitingKeys {
     this.#fresh.push(key);
   }
 
-  addOld(key: string): void {
+  addLowPriority(key: string): void {
     this.#old.add(key);
   }
 
   /** Returns whether the key waited as old work. */
-  removeOld(key: string): boolean {
+  removeLowPriority(key: string): boolean {
     return this.#old.delete(key);
   }
 
@@ -29,7 +29,7 @@ export class WaitingKeys {
     while (taken < this.#fresh.length && mayTake(taken)) work(this.#fresh[taken++]);
     this.#fresh.splice(0, taken);
     for (const key of this.#old) {
-      if (taken >= OLD_AT_ONCE || !mayTake(taken++)) return;
+      if (taken >= LOW_PRIORITY_BATCH || !mayTake(taken++)) return;
       this.#old.delete(key);
       work(key);
     }

@@ -1,11 +1,11 @@
 /** Writes that several controllers make. */
 import type { ResourceClient } from "../../client/client.js";
 import type { KubeObject, Pod } from "./api.js";
-import { isConflict, isNotFound, unless } from "./errors.js";
+import { isConflict, isNotFound, ignoreErrors } from "./errors.js";
 import { withPodCondition } from "./podutil.js";
 
 /** Changes an object, unless another one has its name now. `change` returns undefined for no change. `subresource`: as in `ResourceClient.modify`. */
-export function changeObject<T extends KubeObject>(
+export function modifyIfSameUid<T extends KubeObject>(
   resource: ResourceClient<T>,
   { metadata: { namespace = "", name = "", uid } }: T,
   change: (current: T) => T | undefined,
@@ -15,14 +15,14 @@ export function changeObject<T extends KubeObject>(
 }
 
 /** Deletes a pod whose status says why. A pod that is gone already is no error. `now` is RFC 3339. Source: addConditionAndDeletePod. */
-export async function disruptPod(pods: ResourceClient<Pod>, pod: Pod, reason: string, message: string, now: string): Promise<void> {
+export async function addConditionAndDeletePod(pods: ResourceClient<Pod>, pod: Pod, reason: string, message: string, now: string): Promise<void> {
   const why = { type: "DisruptionTarget", status: "True", reason, message };
   const condemned = (current: Pod): Pod | undefined => {
     const conditions = withPodCondition(current, why, now);
     return conditions && { ...current, status: { ...current.status, conditions } };
   };
   const { namespace = "", name = "", uid } = pod.metadata;
-  await changeObject(pods, pod, condemned, "status")
+  await modifyIfSameUid(pods, pod, condemned, "status")
     .then(() => pods.delete(namespace, name, { preconditions: { uid } }))
-    .catch(unless(isNotFound, isConflict));
+    .catch(ignoreErrors(isNotFound, isConflict));
 }

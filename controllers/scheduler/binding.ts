@@ -1,8 +1,8 @@
 /** Binds a pod to its chosen node: volumes first, then the pod. Source: pkg/scheduler bindingCycle, volumebinding BindPodVolumes. */
 import type { Client } from "../../client/client.js";
-import { messageOf } from "../runtime/errors.js";
+import { errorMessage } from "../runtime/errors.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../runtime/resourceclaims.js";
-import type { SeriesEvents } from "../runtime/seriesevents.js";
+import type { EventSeriesRecorder } from "../runtime/seriesevents.js";
 import type { ControllerContext, Timer } from "../runtime/types.js";
 import {
   annotation,
@@ -45,7 +45,7 @@ export class BindingCycle {
   constructor(
     private readonly ctx: ControllerContext,
     private readonly client: Client,
-    private readonly events: SeriesEvents,
+    private readonly events: EventSeriesRecorder,
   ) {
     this.write = createWriter(client);
     this.reservations = new DeviceReservations(client, () => ctx.clock.now());
@@ -78,14 +78,14 @@ export class BindingCycle {
       try {
         await this.bindVolumes(pod, node, choice);
       } catch (error) {
-        throw new Error(`running PreBind plugin "VolumeBinding": ${messageOf(error)}`, { cause: error });
+        throw new Error(`running PreBind plugin "VolumeBinding": ${errorMessage(error)}`, { cause: error });
       }
     }
     if (choice.devices) {
       try {
         await this.awaitDevices(pod, node, await this.reservations.reserve(pod, choice.devices));
       } catch (error) {
-        throw new Error(`running PreBind plugin "DynamicResources": ${messageOf(error)}`, { cause: error });
+        throw new Error(`running PreBind plugin "DynamicResources": ${errorMessage(error)}`, { cause: error });
       }
     }
     const { namespace = "", name = "", uid } = pod.metadata;
@@ -97,7 +97,7 @@ export class BindingCycle {
         target: { kind: "Node", name: node },
       });
     } catch (error) {
-      throw new Error(`binding rejected: running Bind plugin "DefaultBinder": ${messageOf(error)}`, { cause: error });
+      throw new Error(`binding rejected: running Bind plugin "DefaultBinder": ${errorMessage(error)}`, { cause: error });
     }
   }
 

@@ -1,11 +1,11 @@
 /** Whether a driver has room for a new volume. Pure. Source: plugins/volumebinding/binder.go hasEnoughCapacity. */
 import { labelSelectorAsSelector } from "../../kinds/labels.js";
 import type * as storage from "../../kinds/schema/api/storage.v1.js";
-import type { As, CSIDriver } from "../runtime/api.js";
+import type { WithObjectMeta, CSIDriver } from "../runtime/api.js";
 import { amount } from "../volume/amount.js";
 import type { PersistentVolumeClaim, StorageClass } from "../volume/api.js";
 
-export type CSIStorageCapacity = As<storage.CSIStorageCapacity>;
+export type CSIStorageCapacity = WithObjectMeta<storage.CSIStorageCapacity>;
 
 /** The known capacity of the storage classes. */
 export interface CapacityFacts {

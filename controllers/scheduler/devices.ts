@@ -2,7 +2,7 @@
 import type { ContainerExtendedResourceRequest } from "../../kinds/schema/api/core.v1.js";
 import type { AllocationResult } from "../../kinds/schema/api/resource.v1.js";
 import { nodeSelectorMatches, type SelectableNode } from "../runtime/nodes.js";
-import { isFor, type ResourceClaim, referenceOf } from "../runtime/resourceclaims.js";
+import { isClaimForPod, type ResourceClaim, resolvePodClaim } from "../runtime/resourceclaims.js";
 import type { Pod } from "../volume/api.js";
 import { type AllocatorFacts, allocateDevices } from "./allocator/index.js";
 import { type ExtendedFacts, type ExtendedState, extendedClaim } from "./extended.js";
@@ -41,10 +41,10 @@ export interface DeviceDemand {
 export function deviceClaims(pod: Pod, facts: Pick<DeviceFacts, "claim">): DeviceClaims | undefined {
   const claims: ResourceClaim[] = [];
   for (const entry of pod.spec.resourceClaims ?? []) {
-    const reference = referenceOf(pod, entry);
+    const reference = resolvePodClaim(pod, entry);
     if (reference === "unneeded") continue;
     const claim = reference === "missing" ? undefined : facts.claim(pod.metadata.namespace ?? "", reference.name);
-    if (!claim || claim.metadata.deletionTimestamp || (reference !== "missing" && reference.own && !isFor(pod, claim))) return undefined;
+    if (!claim || claim.metadata.deletionTimestamp || (reference !== "missing" && reference.own && !isClaimForPod(pod, claim))) return undefined;
     if (!claims.includes(claim)) claims.push(claim);
   }
   return claims;

@@ -1,9 +1,9 @@
 /** Deletes the victims of a preemption. Source: pkg/scheduler/framework/preemption/executor.go. */
 import type { Client } from "../../client/client.js";
-import type { SeriesEvents } from "../runtime/seriesevents.js";
+import type { EventSeriesRecorder } from "../runtime/seriesevents.js";
 import { timestamp } from "../runtime/time.js";
 import type { Clock } from "../runtime/types.js";
-import { disruptPod } from "../runtime/writes.js";
+import { addConditionAndDeletePod } from "../runtime/writes.js";
 import { PODS, type Pod } from "../volume/api.js";
 import type { BindingCycle } from "./binding.js";
 import type { PodInfo } from "./nodeinfo.js";
@@ -16,7 +16,7 @@ export class Evictions {
   constructor(
     private readonly client: Client,
     private readonly clock: Clock,
-    private readonly events: SeriesEvents,
+    private readonly events: EventSeriesRecorder,
     private readonly binding: BindingCycle,
     /** Called for a pod that has to be tried again. */
     private readonly again: (key: string) => void,
@@ -55,6 +55,6 @@ export class Evictions {
 
   private delete(victim: Pod, preemptor: Pod): Promise<void> {
     const message = `${preemptor.spec.schedulerName ?? "default-scheduler"}: preempting to accommodate a higher priority pod`;
-    return disruptPod(this.client.resource<Pod>(PODS), victim, PREEMPTED, message, timestamp(this.clock.now()));
+    return addConditionAndDeletePod(this.client.resource<Pod>(PODS), victim, PREEMPTED, message, timestamp(this.clock.now()));
   }
 }

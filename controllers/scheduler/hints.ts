@@ -28,7 +28,7 @@ import { type SpreadConstraint, spreadConstraints } from "./spread.js";
 import { disksClash, ZONE_LABELS } from "./volumes.js";
 import type { VolumeAttachment } from "../runtime/api.js";
 import { resourcesOfClass } from "./extended.js";
-import { type DeviceClass, isFor, type ResourceClaim } from "../runtime/resourceclaims.js";
+import { type DeviceClass, isClaimForPod, type ResourceClaim } from "../runtime/resourceclaims.js";
 
 /** The kinds of changes. */
 export interface HintResources {
@@ -208,7 +208,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Node: (news) => relabelled(news) || !same(news.now?.status?.allocatable, news.old?.status?.allocatable),
     DeviceClass: ({ now }) => !!now,
     // A pod that uses the claim is tried again in any case.
-    ResourceClaim: ({ now, old, waiting }) => !now?.status?.allocation && !!old && (!!old.status?.allocation || (!now && isFor(waiting.pod, old))),
+    ResourceClaim: ({ now, old, waiting }) => !now?.status?.allocation && !!old && (!!old.status?.allocation || (!now && isClaimForPod(waiting.pod, old))),
     ResourceSlice: ({ now }) => !!now,
   },
   NodeDeclaredFeatures: { Node: ({ now, old }) => !!now && (!old || !same(declaredFeatures(now), declaredFeatures(old))) },

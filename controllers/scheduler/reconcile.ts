@@ -1,13 +1,13 @@
 /** The scheduler's loop: informers update its view and the queue; pods are planned one after the other and bound at the same time. */
 import type { Client } from "../../client/client.js";
-import { isNotFound, messageOf, unless } from "../runtime/errors.js";
+import { isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
 import { isPodTerminal } from "../runtime/podutil.js";
-import { mayBegin } from "../runtime/queue.js";
+import { canStartWork } from "../runtime/queue.js";
 import type { DecisionNotes } from "../runtime/journal.js";
-import { addClaimIndex, claimNamesOf, podsOf, type ResourceClaim, usesClaims } from "../runtime/resourceclaims.js";
-import { createSeriesEvents, type SeriesEvents } from "../runtime/seriesevents.js";
+import { addClaimIndex, podClaimNames, podsUsingClaim, type ResourceClaim, usesClaims } from "../runtime/resourceclaims.js";
+import { createEventSeriesRecorder, type EventSeriesRecorder } from "../runtime/seriesevents.js";
 import type { ControllerContext, RunningController, Timer } from "../runtime/types.js";
-import { changeObject } from "../runtime/writes.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import { claimKeysOf, keyOf, PODS, type Pod, splitKey } from "../volume/api.js";
 import { AllocationError } from "./allocator/requests.js";
 import { BindingCycle } from "./binding.js";
@@ -38,7 +38,7 @@ export class Scheduler implements RunningController {
   private readonly queue: SchedulingQueue;
   private readonly binding: BindingCycle;
   private readonly evictions: Evictions;
-  private readonly events: SeriesEvents;
+  private readonly events: EventSeriesRecorder;
   private readonly notes: DecisionNotes;
   private readonly stops: (() => void)[] = [];
   private timer: Timer;
@@ -51,7 +51,7 @@ export class Scheduler implements RunningController {
     this.client = ctx.client.as("system:kube-scheduler", "kube-scheduler");
     this.view = new SchedulerCache(ctx.informers, () => ctx.clock.now());
     addClaimIndex(this.view.pods);
-    this.events = createSeriesEvents(ctx, this.client, NAME);
+    this.events = createEventSeriesRecorder(ctx, this.client, NAME);
     this.notes = ctx.journal.notes(NAME, "Pod");
     this.binding = new BindingCycle(ctx, this.client, this.events);
     this.evictions = new Evictions(this.client, ctx.clock, this.events, this.binding, (key) => this.queue.add(key));
@@ -172,7 +172,7 @@ export class Scheduler implements RunningController {
 
   private deviceClaimSeen(claim: ResourceClaim): void {
     this.binding.claimMoved(keyOf(claim));
-    for (const pod of podsOf(this.view.pods, keyOf(claim))) {
+    for (const pod of podsUsingClaim(this.view.pods, keyOf(claim))) {
       // A failed binding changes the claim, too, and must not be repeated at once.
       if (this.queue.isDelayed(keyOf(pod))) continue;
       if (this.queue.has(keyOf(pod))) this.queue.add(keyOf(pod));
@@ -187,7 +187,7 @@ export class Scheduler implements RunningController {
     if (this.view.assumed.get(key) === pod.metadata.uid) this.view.assumed.delete(key);
     this.leaves(pod);
     for (const claim of claimKeysOf(pod)) this.binding.claimMoved(claim);
-    if (usesClaims(pod)) for (const name of claimNamesOf(pod)) this.binding.claimMoved(`${pod.metadata.namespace}/${name}`);
+    if (usesClaims(pod)) for (const name of podClaimNames(pod)) this.binding.claimMoved(`${pod.metadata.namespace}/${name}`);
   }
 
   private leaves(pod: Pod): void {
@@ -215,7 +215,7 @@ export class Scheduler implements RunningController {
     const until = performance.now() + TURN_MS;
     for (let key = this.queue.next(), count = 1; key !== undefined; key = this.queue.next(), count++) {
       this.schedule(key);
-      if ((performance.now() > until || !mayBegin(this.ctx, count)) && this.queue.length) {
+      if ((performance.now() > until || !canStartWork(this.ctx, count)) && this.queue.length) {
         setImmediate(() => this.pump());
         return;
       }
@@ -277,12 +277,12 @@ export class Scheduler implements RunningController {
       const { nominatedNodeName: _, ...status } = now.status;
       return { ...now, status };
     };
-    await changeObject(this.client.resource<Pod>(PODS), info.pod, drop, "status").catch(unless(isNotFound));
+    await modifyIfSameUid(this.client.resource<Pod>(PODS), info.pod, drop, "status").catch(ignoreErrors(isNotFound));
   }
 
   private background(work: Promise<void>): void {
     this.ctx.activity.begin();
-    void work.catch((error) => this.ctx.log.warn({ error: messageOf(error) }, "scheduling")).finally(() => this.ctx.activity.end());
+    void work.catch((error) => this.ctx.log.warn({ error: errorMessage(error) }, "scheduling")).finally(() => this.ctx.activity.end());
   }
 
   private async bind(info: PodInfo, node: string, choice: SchedulingChoice): Promise<void> {
@@ -303,8 +303,8 @@ export class Scheduler implements RunningController {
       if (!now || now.metadata.uid !== pod.metadata.uid) return;
       this.queue.retry(key);
       if (choice.devices) this.background(this.binding.reservations.release(pod, choice.devices));
-      this.notes.state(key, [refused(now, messageOf(error))]);
-      return this.failed(now, "SchedulerError", messageOf(error), "");
+      this.notes.state(key, [refused(now, errorMessage(error))]);
+      return this.failed(now, "SchedulerError", errorMessage(error), "");
     }
     this.view.forgetChoice(choice);
     this.events(pod, "Normal", "Scheduled", "Binding", `Successfully assigned ${pod.metadata.namespace}/${pod.metadata.name} to ${node}`);
@@ -315,6 +315,6 @@ export class Scheduler implements RunningController {
     this.events(pod, "Warning", "FailedScheduling", "Scheduling", message);
     const unscheduled = (now: Pod): Pod | undefined =>
       now.spec.nodeName ? undefined : withPodScheduled(now, reason, message, this.ctx.clock.now(), nominated);
-    await changeObject(this.client.resource<Pod>(PODS), pod, unscheduled, "status").catch(unless(isNotFound));
+    await modifyIfSameUid(this.client.resource<Pod>(PODS), pod, unscheduled, "status").catch(ignoreErrors(isNotFound));
   }
 }

@@ -1,6 +1,6 @@
 /** Writes allocations and reservations into claims on devices. Source: dynamicresources.go bindClaim, Unreserve, PostFilter. */
 import type { Client } from "../../client/client.js";
-import { isNotFound, unless } from "../runtime/errors.js";
+import { isNotFound, ignoreErrors } from "../runtime/errors.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../runtime/resourceclaims.js";
 import { formatTime } from "../../kinds/time.js";
 import type { ContainerExtendedResourceRequest } from "../../kinds/schema/api/core.v1.js";
@@ -76,7 +76,7 @@ export class DeviceReservations {
         const { reservedFor = [], ...status } = now.status ?? {};
         const left = reservedFor.filter(({ uid }) => uid !== pod.metadata.uid);
         return { ...now, status: { ...status, ...(left.length ? { reservedFor: left } : {}) } };
-      }).catch(unless(isNotFound));
+      }).catch(ignoreErrors(isNotFound));
     }
   }
 
@@ -88,12 +88,12 @@ export class DeviceReservations {
         ...now,
         metadata: { ...now.metadata, finalizers: now.metadata.finalizers?.filter((finalizer) => finalizer !== FINALIZER) },
       });
-      await this.modify(claim, "", unprotect).catch(unless(isNotFound));
-      await this.client.resource(RESOURCE_CLAIMS).delete(namespace, name).catch(unless(isNotFound));
+      await this.modify(claim, "", unprotect).catch(ignoreErrors(isNotFound));
+      await this.client.resource(RESOURCE_CLAIMS).delete(namespace, name).catch(ignoreErrors(isNotFound));
       return;
     }
     await this.modify(claim, "status", (now) => (now.metadata.resourceVersion === claim.metadata.resourceVersion ? { ...now, status: {} } : undefined)).catch(
-      unless(isNotFound),
+      ignoreErrors(isNotFound),
     );
   }
 

@@ -1,7 +1,7 @@
 /** Why a pod has no node, as statements. Pure. */
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { type Phrase, quoted, say } from "../runtime/phrase.js";
-import { listed, podRef } from "../runtime/waiting.js";
+import { type Phrase, verbatim, say } from "../runtime/phrase.js";
+import { formatNameList, podRef } from "../runtime/waiting.js";
 import { amount } from "../volume/amount.js";
 import { annotation, claimClass, keyOf, NO_PROVISIONER, type PersistentVolumeClaim, type Pod, SELECTED_NODE } from "../volume/api.js";
 import type { SchedulerPlugin, SchedulerFacts } from "./filters.js";
@@ -36,7 +36,7 @@ export function unschedulable(pod: Pod, because: string, plugins: ReadonlySet<Sc
   return {
     about: podRef(pod),
     state: STATE,
-    because: quoted(because),
+    because: verbatim(because),
     // users know the plugin "Claims" as VolumeBinding
     ...(plugins.size > 0 ? { rule: [...plugins].map((plugin) => (plugin === "Claims" ? "VolumeBinding" : plugin)).join(", ") } : {}),
     ...(plugins.has("Claims") || plugins.has("VolumeBinding") || plugins.has("VolumeRestrictions") ? { waitsFor: claimRefs(claims) } : {}),
@@ -74,7 +74,7 @@ export function explainWaitingClaims(pod: Pod, { cluster, volumes }: SchedulerFa
 
 /** Less important pods are removed for the pod. */
 export function preempts(pod: Pod, node: string, victims: readonly PodInfo[]): DecisionStatement {
-  const names = listed(victims.map((victim) => victim.pod.metadata.name));
+  const names = formatNameList(victims.map((victim) => victim.pod.metadata.name));
   return {
     about: podRef(pod),
     state: STATE,
@@ -104,7 +104,7 @@ export function explainUnscheduledClaim(claim: PersistentVolumeClaim, pods: read
   if (!waits || pods.length === 0 || storageClass(claimClass(claim))?.volumeBindingMode !== "WaitForFirstConsumer") return [];
   // the claim waits for the pod that the scheduler handles
   if (pods.some((pod) => !pod.spec.nodeName)) return [];
-  const names = listed(pods.map((pod) => pod.metadata.name));
+  const names = formatNameList(pods.map((pod) => pod.metadata.name));
   return [
     {
       about: claimRefs([keyOf(claim)])[0],
@@ -120,7 +120,7 @@ export function explainUnscheduledClaim(claim: PersistentVolumeClaim, pods: read
 export const refused = (pod: Pod, error: string): DecisionStatement => ({
   about: podRef(pod),
   state: STATE,
-  because: quoted(error),
+  because: verbatim(error),
   unblocks: say`the cause is fixed; it is tried again, at growing intervals`,
 });
 

@@ -1,7 +1,7 @@
 import type { Informer, ResourceRef } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
-import { isAlreadyExists, isNamespaceTerminating, isNotFound, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { isAlreadyExists, isNamespaceTerminating, isNotFound, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
 import { ROOT_CA_NAME, rootCAConfigMap, rootCAIsCorrect } from "./plan.js";
 import { NAMESPACES, SERVICE_ACCOUNTS } from "../runtime/api.js";
@@ -11,7 +11,7 @@ const DEFAULT_ACCOUNT = "default";
 
 const isActive = (namespace: KubeObject | undefined): boolean => namespace?.status?.phase === "Active" && !namespace.metadata.deletionTimestamp;
 /** After these errors a new try does not help, as the namespace is gone or the object exists. */
-const unlessFutile = unless(isNamespaceTerminating, isNotFound, isAlreadyExists);
+const unlessFutile = ignoreErrors(isNamespaceTerminating, isNotFound, isAlreadyExists);
 
 /** A ServiceAccount "default" in every active namespace. Source: pkg/controller/serviceaccount/serviceaccounts_controller.go. */
 export const serviceAccountController: Controller = {
@@ -20,7 +20,7 @@ export const serviceAccountController: Controller = {
     const client = ctx.client.as("system:serviceaccount:kube-system:service-account-controller", "kube-controller-manager").resource(SERVICE_ACCOUNTS);
     const namespaces: Informer = ctx.informers.informer(NAMESPACES);
     const accounts: Informer = ctx.informers.informer(SERVICE_ACCOUNTS);
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "service-account-controller",
       workers: 5,
       reconcile: async (namespace) => {
@@ -58,7 +58,7 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
       const namespaces: Informer = ctx.informers.informer(NAMESPACES);
       const configMaps: Informer = ctx.informers.informer(CONFIG_MAPS);
       const wanted = rootCAConfigMap(options.caCert);
-      const queue = createQueue(ctx, {
+      const queue = createWorkQueue(ctx, {
         name: "root-ca-cert-publisher",
         workers: 5,
         reconcile: async (namespace) => {

@@ -1,7 +1,7 @@
 import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { isConflict, isNotFound } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
 import { accountOf, belongsTo, filled, isTokenSecret, lacks, withoutSecret } from "./plan.js";
 import { SECRETS, SERVICE_ACCOUNTS } from "../runtime/api.js";
@@ -39,7 +39,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
     }
 
     /** Keys are `namespace/secret`, or `namespace/secret/account` where the account may still name a deleted Secret. */
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "serviceaccount-tokens",
       workers: 5,
       reconcile: async (key) => {

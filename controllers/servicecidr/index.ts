@@ -5,7 +5,7 @@ import { findServiceCIDRsOf, overlapping } from "../../kinds/networking/servicec
 import type { KubeObject } from "../../kinds/object.js";
 import { IP_ADDRESSES, SERVICE_CIDRS } from "../runtime/api.js";
 import { isNotFound } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import { timestamp } from "../runtime/time.js";
 import type { Controller } from "../runtime/types.js";
 import { DEFAULT_READY, defaultServiceCIDR, FINALIZER, planServiceCIDR, type Ready } from "./plan.js";
@@ -33,7 +33,7 @@ export const serviceCIDRController: Controller = {
     const client = ctx.client.as("system:serviceaccount:kube-system:service-cidrs-controller", "kube-controller-manager");
     const cidrs = ctx.informers.informer(SERVICE_CIDRS);
     const addresses = ctx.informers.informer(IP_ADDRESSES);
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "service-cidr-controller",
       reconcile: async (name) => {
         const object = cidrs.get("", name);
@@ -96,7 +96,7 @@ export const createDefaultServiceCIDRController = (options: { readonly cidrs: re
   start(ctx) {
     const client = ctx.client.as("system:apiserver", "kube-apiserver");
     const { name = "" } = defaultServiceCIDR(options.cidrs).metadata;
-    const queue = createQueue(ctx, { name: MANAGER, reconcile: () => ensureDefaultServiceCIDR(client, options.cidrs, ctx.clock.now()) });
+    const queue = createWorkQueue(ctx, { name: MANAGER, reconcile: () => ensureDefaultServiceCIDR(client, options.cidrs, ctx.clock.now()) });
     const stop = ctx.informers.informer(SERVICE_CIDRS).handle({
       delete(object) {
         if (object.metadata.name === name) queue.addAfter(name, INTERVAL_MS);

@@ -1,7 +1,7 @@
 /** Carries out the steps of a plan, with upstream's Events. Source: pkg/controller/statefulset/stateful_pod_control.go. */
 import type { Informer, ResourceClient } from "../../client/client.js";
 import { type PersistentVolumeClaim, type Pod, type StatefulSet, withGvk } from "../runtime/api.js";
-import { aggregate, isAlreadyExists, messageOf } from "../runtime/errors.js";
+import { aggregate, isAlreadyExists, errorMessage } from "../runtime/errors.js";
 import type { EventRecorder } from "../runtime/types.js";
 import { claimNames, claimsFor, identityMatches, newPod, ordinalOf, STATEFUL_SET, setIdentity, setStorage, storageMatches } from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";
@@ -87,7 +87,7 @@ export class Effects {
         await this.deps.claims.create(namespace, claim);
       } catch (error) {
         failure = error;
-        errors.push(new Error(`failed to create PVC ${name}: ${messageOf(error)}`));
+        errors.push(new Error(`failed to create PVC ${name}: ${errorMessage(error)}`));
       }
       if (!failure || !isAlreadyExists(failure)) this.recordClaim(set, pod, name, failure);
     }
@@ -113,7 +113,7 @@ export class Effects {
           return { ...current, metadata: owners ? { ...metadata, ownerReferences: owners } : metadata };
         });
       } catch (error) {
-        throw new Error(`could not update claim ${name} for delete policy ownerRefs: ${messageOf(error)}`);
+        throw new Error(`could not update claim ${name} for delete policy ownerRefs: ${errorMessage(error)}`);
       }
     }
   }
@@ -129,12 +129,12 @@ export class Effects {
 
   private record(verb: WriteVerb, set: StatefulSet, pod: Pod, error?: unknown): void {
     const text = `${verb} Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
-    this.emit(verb, set, error, error ? `${text} failed error: ${messageOf(error)}` : `${text} successful`);
+    this.emit(verb, set, error, error ? `${text} failed error: ${errorMessage(error)}` : `${text} successful`);
   }
 
   private recordClaim(set: StatefulSet, pod: Pod, claim: string, error?: unknown): void {
     const where = `Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
-    this.emit("Create", set, error, error ? `Create Claim ${claim} for ${where} failed error: ${messageOf(error)}` : `Create Claim ${claim} ${where} success`);
+    this.emit("Create", set, error, error ? `Create Claim ${claim} for ${where} failed error: ${errorMessage(error)}` : `Create Claim ${claim} ${where} success`);
   }
 
   private emit(verb: WriteVerb, set: StatefulSet, error: unknown, message: string): void {

@@ -1,7 +1,7 @@
 import { CHANGES_ONLY } from "../../client/client.js";
 import { CLAIMS, keyOf, type PersistentVolumeClaim, PODS, type Pod, STATEFUL_SETS, type StatefulSet } from "../runtime/api.js";
-import { wakesOwners } from "../runtime/dependents.js";
-import { createQueue, sizeBy, stoppable } from "../runtime/queue.js";
+import { enqueueOwnersHandler } from "../runtime/dependents.js";
+import { createWorkQueue, sizeBy, stoppable } from "../runtime/queue.js";
 import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
 import type { Controller } from "../runtime/types.js";
 import { parentAndOrdinal } from "./identity.js";
@@ -18,7 +18,7 @@ export const statefulSetController: Controller = {
     const pods = ctx.informers.informer<Pod>(PODS);
     const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
     const reconcile = createReconcile(createReconcilerDeps(ctx, NAME, "StatefulSet"));
-    const queue = createQueue(ctx, { name: "statefulset", workers: 5, sizeOf: sizeBy(sets, (set) => set.status?.replicas), reconcile });
+    const queue = createWorkQueue(ctx, { name: "statefulset", workers: 5, sizeOf: sizeBy(sets, (set) => set.status?.replicas), reconcile });
     const look = (set: StatefulSet): void => queue.add(keyOf(set));
 
     const remove = [
@@ -29,7 +29,7 @@ export const statefulSetController: Controller = {
         return aboutPod(set, name, ordinal, pods.get(namespace, name), ctx.journal.about({ kind: "StatefulSet", namespace, name: parent }));
       }),
       sets.handle({ canWait: true, add: look, update: look }),
-      pods.handle(wakesOwners({ owners: sets, kind: "StatefulSet", selectorOf: (set) => set.spec.selector, wake: queue.add }), CHANGES_ONLY),
+      pods.handle(enqueueOwnersHandler({ owners: sets, kind: "StatefulSet", selectorOf: (set) => set.spec.selector, wake: queue.add }), CHANGES_ONLY),
       // The next pod of an ordinal may wait for the deletion of a claim. As upstream, other changes of claims do not wake the set.
       claims.handle({
         delete: (claim) => {

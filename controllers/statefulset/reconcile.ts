@@ -1,6 +1,6 @@
 import { labelSelectorAsSelector, type Selector } from "../../kinds/labels.js";
 import { expendableRevisions, RevisionHistory } from "../history/history.js";
-import { addControllerIndex, claim, orphans, ownedBy } from "../runtime/adoption.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import {
   CLAIMS,
   CONTROLLER_REVISIONS,
@@ -15,9 +15,9 @@ import {
 import { aggregate, isNotFound } from "../runtime/errors.js";
 import { controllerOf } from "../runtime/podtemplate.js";
 import { nextAvailabilityCheck } from "../runtime/podutil.js";
-import { slowStart } from "../runtime/slowstart.js";
+import { slowStartBatch } from "../runtime/slowstart.js";
 import type { Reconcile, ReconcileResult } from "../runtime/types.js";
-import { changeObject } from "../runtime/writes.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import { Effects } from "./effects.js";
 import { isMemberOf, revisionOf, STATEFUL_SET } from "./identity.js";
 import { type StatefulSetPhase, plan, replaceableAt, type StatefulSetStep } from "./plan.js";
@@ -57,7 +57,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
 
   const claimPods = (set: StatefulSet, selector: Selector): Promise<Pod[]> => {
     const { namespace = "", name = "", uid = "" } = set.metadata;
-    return claim({
+    return claimObjects({
       owner: set,
       gvk: STATEFUL_SET,
       selector,
@@ -72,7 +72,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const writeStatus = async (set: StatefulSet, counts: ReplicaCounts): Promise<void> => {
     if (!isStatusStale(set, counts)) return;
     const status = statusFields(counts);
-    await changeObject(setClient, set, (current) => ({ ...current, status }), "status");
+    await modifyIfSameUid(setClient, set, (current) => ({ ...current, status }), "status");
   };
 
   const truncate = async (set: StatefulSet, members: readonly Pod[], revisions: StatefulSetRevisions): Promise<void> => {
@@ -142,7 +142,7 @@ async function runPhase(phase: StatefulSetPhase, run: (step: StatefulSetStep) =>
     for (const steps of phase.work) await runAll(steps);
     return;
   }
-  const { errors } = await slowStart(phase.work.length, (index) => runAll(phase.work[index]));
+  const { errors } = await slowStartBatch(phase.work.length, (index) => runAll(phase.work[index]));
   const failure = aggregate(errors);
   if (failure) throw failure;
 }

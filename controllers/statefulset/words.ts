@@ -1,10 +1,10 @@
 /** The holds of a set as statements. Pure. */
 import type { Pod, StatefulSet } from "../runtime/api.js";
-import { isAlreadyExists, messageOf } from "../runtime/errors.js";
+import { isAlreadyExists, errorMessage } from "../runtime/errors.js";
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { joined, type Phrase, quoted, say } from "../runtime/phrase.js";
+import { joinPhrases, type Phrase, verbatim, say } from "../runtime/phrase.js";
 import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../runtime/podutil.js";
-import { listed, unavailable, whenAccepted } from "../runtime/waiting.js";
+import { formatNameList, explainUnavailablePods, adviceForRejectedWrite } from "../runtime/waiting.js";
 import { type Hold, isMissing, type StatefulSetReplica } from "./holds.js";
 import { claimNames, ordinalOf, podName, replicasOf, startOrdinal } from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";
@@ -78,7 +78,7 @@ function keptAt(set: StatefulSet, pods: readonly Pod[], rule: "partition" | "OnD
   return {
     about: setRef(set),
     state: say`is not wholly updated`,
-    because: say`${listed(pods.map((pod) => pod.metadata.name))} ${are} of an earlier revision`,
+    because: say`${formatNameList(pods.map((pod) => pod.metadata.name))} ${are} of an earlier revision`,
     ...(rule === "OnDelete" ? onDelete(say`they are deleted by hand`) : partition(set)),
   };
 }
@@ -93,13 +93,13 @@ function atRest(set: StatefulSet, by: readonly Pod[], counts: ReplicaCounts): De
   const leaving = by.every((pod) => ordinalOf(pod) < startOrdinal(set) || ordinalOf(pod) >= startOrdinal(set) + replicasOf(set));
   const next = troubles.find((trouble) => trouble.next)?.next;
   const state = leaving ? say`is not down to ${replicasOf(set)} pods` : say`has ${counts.availableReplicas} of ${replicasOf(set)} pods available`;
-  if (by.every(isPodActive)) return { about: setRef(set), state, ...unavailable(by, set.spec.minReadySeconds ?? 0) };
+  if (by.every(isPodActive)) return { about: setRef(set), state, ...explainUnavailablePods(by, set.spec.minReadySeconds ?? 0) };
   return {
     about: setRef(set),
     state,
-    because: joined(troubles.map((trouble) => trouble.because)),
+    because: joinPhrases(troubles.map((trouble) => trouble.because)),
     waitsFor: by.map((pod) => podRef(set, pod.metadata.name ?? "")),
-    unblocks: joined(troubles.map((trouble) => trouble.unblocks)),
+    unblocks: joinPhrases(troubles.map((trouble) => trouble.unblocks)),
     ...(next ? { next } : {}),
   };
 }
@@ -136,9 +136,9 @@ function refused(set: StatefulSet, { step, error }: StepFailure): DecisionStatem
   return {
     about: podRef(set, name),
     state: STATES[step.do],
-    because: quoted(messageOf(error)),
+    because: verbatim(errorMessage(error)),
     waitsFor: claims.map((claim) => ({ kind: "PersistentVolumeClaim", namespace: set.metadata.namespace, name: claim })),
-    unblocks: isAlreadyExists(error) ? say`the pod of that name, which is not the set's, is gone` : whenAccepted(error),
+    unblocks: isAlreadyExists(error) ? say`the pod of that name, which is not the set's, is gone` : adviceForRejectedWrite(error),
   };
 }
 

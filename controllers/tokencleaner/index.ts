@@ -2,8 +2,8 @@ import { bootstrapExpiry, isBootstrapSecret } from "../../kinds/core/secret/boot
 import type { KubeObject } from "../../kinds/object.js";
 import { keyOf, SECRETS, splitKey } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
-import { isConflict, isNotFound, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { isConflict, isNotFound, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller } from "../runtime/types.js";
 
 export const tokenCleanerController: Controller = {
@@ -11,7 +11,7 @@ export const tokenCleanerController: Controller = {
   start(ctx) {
     const secrets = ctx.informers.informer(SECRETS);
     const client = controllerClient(ctx.client, "token-cleaner").resource(SECRETS);
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "token-cleaner",
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
@@ -21,7 +21,7 @@ export const tokenCleanerController: Controller = {
         const left = expiry - ctx.clock.now();
         // no caller waits for a token to expire
         if (left > 0) return { requeueAfterMs: left, periodic: "periodic" };
-        await client.delete(namespace, name, { preconditions: { uid: secret?.metadata.uid } }).catch(unless(isNotFound, isConflict));
+        await client.delete(namespace, name, { preconditions: { uid: secret?.metadata.uid } }).catch(ignoreErrors(isNotFound, isConflict));
         return undefined;
       },
     });

@@ -1,8 +1,8 @@
 /** Deletes Jobs some time after they have finished. Source: pkg/controller/ttlafterfinished. */
 import { JOBS, type Job, keyOf, splitKey } from "../runtime/api.js";
 import { controllerClient } from "../runtime/context.js";
-import { isNotFound, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { isNotFound, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import { parseTime } from "../runtime/time.js";
 import type { Controller } from "../runtime/types.js";
 
@@ -24,7 +24,7 @@ export const createTtlAfterFinishedController = (shortestStayMs = 0): Controller
   start(ctx) {
     const jobs = ctx.informers.informer<Job>(JOBS);
     const client = controllerClient(ctx.client, "ttl-after-finished-controller").resource<Job>(JOBS);
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "ttl-after-finished",
       workers: 5,
       reconcile: async (key) => {
@@ -34,7 +34,7 @@ export const createTtlAfterFinishedController = (shortestStayMs = 0): Controller
         if (at === undefined) return undefined;
         const left = at - ctx.clock.now();
         if (left > 0) return { requeueAfterMs: left };
-        await client.delete(namespace, name, { propagationPolicy: "Foreground", preconditions: { uid: job?.metadata.uid ?? "" } }).catch(unless(isNotFound));
+        await client.delete(namespace, name, { propagationPolicy: "Foreground", preconditions: { uid: job?.metadata.uid ?? "" } }).catch(ignoreErrors(isNotFound));
         return undefined;
       },
     });

@@ -1,7 +1,7 @@
 import type { ResourceRef } from "../../client/client.js";
 import type { KindCatalogue } from "../../kinds/catalogue.js";
-import { isNotFound, unless } from "../runtime/errors.js";
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { isNotFound, ignoreErrors } from "../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
 import { planStatus } from "./plan.js";
 
@@ -17,14 +17,14 @@ export const createPolicyStatusController = (kinds: KindCatalogue): Controller =
   start(ctx: ControllerContext): RunningController {
     const client = ctx.client.as(`system:serviceaccount:kube-system:${MANAGER}-controller`, MANAGER).resource(POLICIES);
     const policies = ctx.informers.informer(POLICIES);
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: MANAGER,
       reconcile: async (name) => {
         const policy = policies.get("", name);
         const status = policy && planStatus(policy, kinds);
         if (!status) return;
         const patch = { apiVersion: "admissionregistration.k8s.io/v1", kind: "ValidatingAdmissionPolicy", metadata: { name }, status };
-        await client.patch("", name, "application/apply-patch+yaml", patch, { subresource: "status", force: true }).catch(unless(isNotFound));
+        await client.patch("", name, "application/apply-patch+yaml", patch, { subresource: "status", force: true }).catch(ignoreErrors(isNotFound));
       },
     });
     const look = (policy: { metadata: { name?: string } }): void => queue.add(policy.metadata.name ?? "");

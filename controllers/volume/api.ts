@@ -3,7 +3,7 @@ import type { ResourceRef } from "../../client/client.js";
 import type * as core from "../../kinds/schema/api/core.v1.js";
 import type * as storage from "../../kinds/schema/api/storage.v1.js";
 import {
-  type As,
+  type WithObjectMeta,
   CLAIMS,
   keyOf,
   NODES,
@@ -20,8 +20,8 @@ import {
 import { migratedDriver } from "../runtime/attachables.js";
 
 export { CLAIMS, keyOf, migratedDriver, NODES, type Node, type PersistentVolume, type PersistentVolumeClaim, PODS, type Pod, splitKey, VOLUMES };
-export type StorageClass = As<storage.StorageClass>;
-export type AttributesClass = As<storage.VolumeAttributesClass>;
+export type StorageClass = WithObjectMeta<storage.StorageClass>;
+export type AttributesClass = WithObjectMeta<storage.VolumeAttributesClass>;
 export type ObjectReference = core.ObjectReference;
 
 export const CLASSES: ResourceRef = { group: "storage.k8s.io", version: "v1", resource: "storageclasses" };

@@ -3,7 +3,7 @@
  * binder/plan.ts, match.ts, driver/models.ts and protection/plan.ts decide.
  */
 
-import { createQueue, stoppable } from "../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../runtime/queue.js";
 import type { ServedResources } from "../runtime/served.js";
 import type { Controller, ControllerContext, WorkQueue, Reconcile, RunningController, Timer } from "../runtime/types.js";
 import {
@@ -101,7 +101,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
   const resizer = new Resizer(ctx, { claims, volumes, pods }, drivers);
   const modifier = new VolumeModifier(ctx, { claims, volumes, attributesClasses }, drivers);
   const ephemeral = new EphemeralVolumes(ctx, pods, claims);
-  const queue = (name: string, reconcile: Reconcile): WorkQueue => createQueue(ctx, { name, workers: WORKERS, reconcile });
+  const queue = (name: string, reconcile: Reconcile): WorkQueue => createWorkQueue(ctx, { name, workers: WORKERS, reconcile });
   const queues: VolumeQueues = {
     claims: queue("persistentvolume claims", (key) => binder.syncClaim(key)),
     volumes: queue("persistentvolume volumes", (key) => binder.syncVolume(key)),

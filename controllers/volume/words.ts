@@ -1,6 +1,6 @@
 /** What claims and volumes wait for, as statements. Pure. */
 import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { quoted, say } from "../runtime/phrase.js";
+import { verbatim, say } from "../runtime/phrase.js";
 import { podRef } from "../runtime/waiting.js";
 import { CLAIM_PROTECTION, keyOf, type PersistentVolume, type PersistentVolumeClaim, type Pod, splitKey, VOLUME_PROTECTION } from "./api.js";
 import type { ClaimAction, VolumeAction } from "./binder/plan.js";
@@ -14,7 +14,7 @@ const NOT_BOUND = say`is not bound`;
 export const failedFor = (claim: PersistentVolumeClaim, because: string): DecisionStatement => ({
   about: refOf(claim),
   state: NOT_BOUND,
-  because: quoted(because),
+  because: verbatim(because),
   unblocks: say`the cause is fixed; it is tried again, at growing intervals`,
 });
 
@@ -49,18 +49,18 @@ export function aboutClaim(claim: PersistentVolumeClaim, action: ClaimAction, wa
       return {
         about,
         state: NOT_BOUND,
-        because: quoted(`storageclass.storage.k8s.io "${action.className}" not found`),
+        because: verbatim(`storageclass.storage.k8s.io "${action.className}" not found`),
         rule: "storageClassName",
         unblocks: say`the class is created, or a volume of that class`,
       };
     case "lost":
-      return { about, state: say`is Lost`, because: quoted(action.note.message), unblocks: say`it is deleted and created again` };
+      return { about, state: say`is Lost`, because: verbatim(action.note.message), unblocks: say`it is deleted and created again` };
     case "fail":
       return { ...failedFor(claim, action.error), ...(wanted ? { waitsFor: [volumeRef(wanted)] } : {}) };
     case "pending": {
       const { note } = action;
       if (wanted) {
-        const because = note ? quoted(note.message) : say`it names volume ${wanted}, which does not exist`;
+        const because = note ? verbatim(note.message) : say`it names volume ${wanted}, which does not exist`;
         return {
           about,
           state: NOT_BOUND,
@@ -75,13 +75,13 @@ export function aboutClaim(claim: PersistentVolumeClaim, action: ClaimAction, wa
         return {
           about,
           state: NOT_BOUND,
-          because: quoted(note.message),
+          because: verbatim(note.message),
           rule: "storageClassName",
           unblocks: say`a volume that fits is created, or a default class`,
         };
       const waitsFor = waitingPods.map((name) => ({ kind: "Pod", namespace: claim.metadata.namespace, name }));
       const unblocks = waitingPods.length > 0 ? say`the pod has a node` : say`a pod that uses it is created`;
-      return { about, state: NOT_BOUND, because: quoted(note.message), rule: "WaitForFirstConsumer", waitsFor, unblocks };
+      return { about, state: NOT_BOUND, because: verbatim(note.message), rule: "WaitForFirstConsumer", waitsFor, unblocks };
     }
   }
 }
@@ -107,7 +107,7 @@ export function aboutVolume(volume: PersistentVolume, action: VolumeAction): Dec
       return {
         about,
         state: NOT_BOUND,
-        because: quoted(action.onVolume.message),
+        because: verbatim(action.onVolume.message),
         rule: "volumeMode",
         waitsFor: [claimRef(key)],
         unblocks: say`claim and volume have the same volumeMode`,
@@ -122,7 +122,7 @@ export function aboutVolume(volume: PersistentVolume, action: VolumeAction): Dec
         return {
           about,
           state: say`is not reclaimed`,
-          because: quoted(volume.status.message ?? ""),
+          because: verbatim(volume.status.message ?? ""),
           rule,
           unblocks: say`the cause is fixed, or it is deleted by hand`,
         };
@@ -160,7 +160,7 @@ export function protectedVolume(volume: PersistentVolume): DecisionStatement {
 export const waitsForResizer = (claim: PersistentVolumeClaim, because: string): DecisionStatement => ({
   about: refOf(claim),
   state: say`has ${claim.status?.capacity?.storage} and not ${claim.spec.resources?.requests?.storage}`,
-  because: quoted(because),
+  because: verbatim(because),
   rule: "ExternalExpanding",
   unblocks: say`the driver of its class has expanded the volume`,
 });

@@ -4,7 +4,7 @@
  */
 import type { Client, ResourceClient } from "../../client/client.js";
 import type { KubeObject } from "../runtime/api.js";
-import { changeObject } from "../runtime/writes.js";
+import { modifyIfSameUid } from "../runtime/writes.js";
 import { amount } from "./amount.js";
 import {
   annotation,
@@ -90,7 +90,7 @@ export function createWriter(client: Client): VolumeWriter {
     change: (now: T) => T | undefined,
     subresource?: string,
   ) => {
-    const result = await changeObject(resource, planned, change, subresource);
+    const result = await modifyIfSameUid(resource, planned, change, subresource);
     if (result.metadata.uid !== planned.metadata.uid) throw new Stale(`${kind} ${keyOf(planned)} is another one by now`);
     return result;
   };

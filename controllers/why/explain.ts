@@ -1,5 +1,5 @@
 /** Follows what an object waits for, and what those objects wait for in turn. Pure. */
-import { type ControllerDecision, type NamedObject, sameNamed } from "../runtime/journal.js";
+import { type ControllerDecision, type NamedObject, isSameObject } from "../runtime/journal.js";
 import { inEnglish } from "../runtime/phrase.js";
 import { chain, type DecisionChain } from "./sentence.js";
 
@@ -13,7 +13,7 @@ const idOf = ({ by, about, state, because }: ControllerDecision): string =>
 
 /** Whether a decision only waits for the objects that led to it, as when pod and claim wait for each other. It explains nothing there. */
 const leadsBack = ({ waitsFor = [] }: ControllerDecision, path: readonly NamedObject[]): boolean =>
-  waitsFor.length > 0 && waitsFor.every((waited) => path.some((object) => sameNamed(object, waited)));
+  waitsFor.length > 0 && waitsFor.every((waited) => path.some((object) => isSameObject(object, waited)));
 
 /** One decision, with the decisions that it waits for below it. Each appears once, even in a circle. */
 function linked(root: ControllerDecision, decisions: (object: NamedObject) => readonly ControllerDecision[]): DecisionChain {
@@ -27,7 +27,7 @@ function linked(root: ControllerDecision, decisions: (object: NamedObject) => re
   const follow = (waited: NamedObject, path: readonly NamedObject[]): DecisionChain[] => {
     const all = decisions(waited).filter((decision) => !leadsBack(decision, path));
     // the statements about the object itself; those about other objects only when there are none
-    const own = all.filter((decision) => sameNamed(decision.of, waited));
+    const own = all.filter((decision) => isSameObject(decision.of, waited));
     const fresh = (own.length > 0 ? own : all).filter((decision) => {
       const id = idOf(decision);
       return !seen.has(id) && seen.add(id);

@@ -1,5 +1,5 @@
 /** Says reasons in Korean. */
-import { type Phrase, sayValue } from "../runtime/phrase.js";
+import { type Phrase, formatPhraseValue } from "../runtime/phrase.js";
 import { KOREAN } from "./koreanphrases.js";
 
 /** The key of a phrase in a catalogue: `{0} is not Ready`. */
@@ -27,5 +27,5 @@ const withParticles = (text: string): string =>
 /** A phrase without a translation stays English. */
 export function inKorean(phrase: Phrase): string {
   const template = templateOf(phrase);
-  return withParticles((KOREAN[template] ?? template).replace(/\{(\d)\}/g, (_, i) => sayValue(phrase.values[Number(i)], inKorean)));
+  return withParticles((KOREAN[template] ?? template).replace(/\{(\d)\}/g, (_, i) => formatPhraseValue(phrase.values[Number(i)], inKorean)));
 }

@@ -1,6 +1,6 @@
 /** Decisions as text, in the language of `tell`. Pure. */
 import type { ControllerDecision, NamedObject } from "../runtime/journal.js";
-import { type Phrase, quoted, say } from "../runtime/phrase.js";
+import { type Phrase, verbatim, say } from "../runtime/phrase.js";
 
 /** A decision, with the decisions of the objects that it waits for. */
 export interface DecisionChain extends ControllerDecision {
@@ -14,7 +14,7 @@ const WORDS: Readonly<Record<string, string>> = { PersistentVolumeClaim: "claim"
 
 /** Pods are called by their name alone, other objects with their kind. */
 export const subject = ({ kind, name }: NamedObject): Phrase =>
-  kind === "Pod" ? quoted(name) : say`${{ english: [WORDS[kind] ?? kind.toLowerCase()], values: [] }} ${name}`;
+  kind === "Pod" ? verbatim(name) : say`${{ english: [WORDS[kind] ?? kind.toLowerCase()], values: [] }} ${name}`;
 
 /** `20 s`, `4 min 10 s`, `2 h 5 min`; rounded up. */
 export function span(ms: number): Phrase {

@@ -16,7 +16,7 @@ export const SIZE = { header: 16, element: 16, bucket: 16, meta: 56 } as const;
 export const IS_BUCKET = 1;
 
 /** The most elements on a page, because their number has two bytes. */
-export const MOST_ELEMENTS = 0xffff;
+export const MAX_PAGE_ELEMENTS = 0xffff;
 
 const FNV_OFFSET = 0xcbf29ce484222325n;
 const FNV_PRIME = 0x100000001b3n;

@@ -1,9 +1,9 @@
 import { checksum, FLAG, IS_BUCKET, MAGIC, SIZE, VERSION } from "./format.js";
 
-const no = (why: string): Error => new Error(`it is no database of etcd: ${why}`);
+const invalidDatabase = (why: string): Error => new Error(`it is no database of etcd: ${why}`);
 
 /** The newer of the valid meta pages. One may be invalid if the file was copied during a write. */
-function metaOf(file: Buffer): { readonly pageSize: number; readonly root: number } {
+function readMeta(file: Buffer): { readonly pageSize: number; readonly root: number } {
   const metas: { readonly pageSize: number; readonly root: number; readonly transaction: bigint }[] = [];
   // the place of the second meta page depends on the page size, which the first one may not tell
   for (let at = 0; at + SIZE.header + SIZE.meta + 8 <= file.length && at <= 65_536; at = at === 0 ? 1024 : at * 2) {
@@ -12,7 +12,7 @@ function metaOf(file: Buffer): { readonly pageSize: number; readonly root: numbe
     if (meta.readBigUInt64LE(SIZE.meta) !== checksum(meta.subarray(0, SIZE.meta))) continue;
     metas.push({ pageSize: meta.readUInt32LE(8), root: Number(meta.readBigUInt64LE(16)), transaction: meta.readBigUInt64LE(48) });
   }
-  if (metas.length === 0) throw no("it has no valid first page");
+  if (metas.length === 0) throw invalidDatabase("it has no valid first page");
   return metas.reduce((a, b) => (b.transaction > a.transaction ? b : a));
 }
 
@@ -24,10 +24,10 @@ interface BoltEntry {
 
 /** The keys and values of a bucket, sorted by key. Throws if the file is damaged. */
 export function* readBolt(file: Buffer, bucket: string): Generator<BoltEntry> {
-  const { pageSize, root } = metaOf(file);
+  const { pageSize, root } = readMeta(file);
   const pageAt = (id: number): Buffer => {
     const at = id * pageSize;
-    if (at + SIZE.header > file.length) throw no("a part of it is missing");
+    if (at + SIZE.header > file.length) throw invalidDatabase("a part of it is missing");
     return file.subarray(at, at + (file.readUInt32LE(at + 12) + 1) * pageSize);
   };
   // a page that is found twice means that the tree has a loop
@@ -37,19 +37,19 @@ export function* readBolt(file: Buffer, bucket: string): Generator<BoltEntry> {
     const count = page.readUInt16LE(10);
     for (let i = 0; i < count; i++) {
       const at = SIZE.header + i * SIZE.element;
-      if (at + SIZE.element > page.length) throw no("a page is damaged");
+      if (at + SIZE.element > page.length) throw invalidDatabase("a page is damaged");
       if (flags & FLAG.branch) {
         const id = Number(page.readBigUInt64LE(at + 8));
-        if (seen.has(id)) throw no("a page is damaged");
+        if (seen.has(id)) throw invalidDatabase("a page is damaged");
         seen.add(id);
         yield* below(pageAt(id));
       } else if (flags & FLAG.leaf) {
         const from = at + page.readUInt32LE(at + 4);
         const middle = from + page.readUInt32LE(at + 8);
         const end = middle + page.readUInt32LE(at + 12);
-        if (end > page.length) throw no("a page is damaged");
+        if (end > page.length) throw invalidDatabase("a page is damaged");
         yield { key: page.subarray(from, middle), value: page.subarray(middle, end), isBucket: (page.readUInt32LE(at) & IS_BUCKET) !== 0 };
-      } else throw no("a page is damaged");
+      } else throw invalidDatabase("a page is damaged");
     }
   }
   for (const { key, value, isBucket } of below(pageAt(root))) {

@@ -1,7 +1,7 @@
-import { checksum, FLAG, IS_BUCKET, MAGIC, MOST_ELEMENTS, PAGE_SIZE, SIZE, VERSION } from "./format.js";
+import { checksum, FLAG, IS_BUCKET, MAGIC, MAX_PAGE_ELEMENTS, PAGE_SIZE, SIZE, VERSION } from "./format.js";
 
 /** Keys in byte order, without duplicates. */
-export type Pairs = Iterable<readonly [key: Uint8Array, value: Uint8Array]>;
+export type BucketEntries = Iterable<readonly [key: Uint8Array, value: Uint8Array]>;
 
 interface PageElement {
   readonly key: Uint8Array;
@@ -12,7 +12,7 @@ interface PageElement {
 }
 
 /** The pages of a new file, in their order, each with its overflow pages. */
-class Pages {
+class PageWriter {
   readonly #written: Buffer[] = [];
   /** The first two pages are the meta pages. */
   next = 2;
@@ -39,10 +39,10 @@ class Pages {
   }
 }
 
-const sizeOf = ({ key, value }: PageElement): number => SIZE.element + key.length + (value?.length ?? 0);
+const elementSize = ({ key, value }: PageElement): number => SIZE.element + key.length + (value?.length ?? 0);
 
 /** Writes a page: first the headers of all elements, then their keys and values in the same order. */
-function writePage(pages: Pages, elements: readonly PageElement[], size: number, isBuckets: boolean): number {
+function writePage(pages: PageWriter, elements: readonly PageElement[], size: number, isBuckets: boolean): number {
   const heads = Buffer.alloc(elements.length * SIZE.element);
   const body: Uint8Array[] = [heads];
   let at = heads.length;
@@ -69,7 +69,7 @@ function writePage(pages: Pages, elements: readonly PageElement[], size: number,
 }
 
 /** Writes the elements into as many pages as needed, and branches above them until there is one root. Returns its number. */
-function writeTree(pages: Pages, elements: Iterable<PageElement>, isBuckets = false): number {
+function writeTree(pages: PageWriter, elements: Iterable<PageElement>, isBuckets = false): number {
   const above: PageElement[] = [];
   let page: PageElement[] = [];
   let size = 0;
@@ -79,8 +79,8 @@ function writeTree(pages: Pages, elements: Iterable<PageElement>, isBuckets = fa
     size = 0;
   };
   for (const element of elements) {
-    const more = sizeOf(element);
-    if (page.length > 0 && (SIZE.header + size + more > PAGE_SIZE || page.length === MOST_ELEMENTS)) end();
+    const more = elementSize(element);
+    if (page.length > 0 && (SIZE.header + size + more > PAGE_SIZE || page.length === MAX_PAGE_ELEMENTS)) end();
     page.push(element);
     size += more;
   }
@@ -112,8 +112,8 @@ function metaPage(id: number, root: number, freelist: number, end: number): Buff
 }
 
 /** A complete file with these buckets, by name. */
-export function writeBolt(buckets: Readonly<Record<string, Pairs>>): Buffer {
-  const pages = new Pages();
+export function writeBolt(buckets: Readonly<Record<string, BucketEntries>>): Buffer {
+  const pages = new PageWriter();
   const roots = Object.keys(buckets)
     .sort()
     .map((name) => {

@@ -88,7 +88,7 @@ export interface AdmissionVerdict {
 }
 
 /** What is wrong with the answer of a webhook that speaks v1. Version v1beta1 was never strict. */
-function faultOf({ kind = "", apiVersion = "", response = {} }: Reviewed, uid: string, mutating: boolean): string | undefined {
+function verifyAdmissionResponse({ kind = "", apiVersion = "", response = {} }: Reviewed, uid: string, mutating: boolean): string | undefined {
   const { uid: answered = "", patch = "", patchType } = response;
   if (answered !== uid) return `expected response.uid=${quote(uid)}, got ${quote(answered)}`;
   const expected = `${ADMISSION_GROUP}/v1`;
@@ -106,7 +106,7 @@ function faultOf({ kind = "", apiVersion = "", response = {} }: Reviewed, uid: s
 export function verdictOf(review: Reviewed, version: ReviewVersion, uid: string, mutating: boolean): AdmissionVerdict | { readonly fault: string } {
   const { response } = review;
   if (!response) return { fault: "webhook response was absent" };
-  const fault = version === "v1" ? faultOf(review, uid, mutating) : undefined;
+  const fault = version === "v1" ? verifyAdmissionResponse(review, uid, mutating) : undefined;
   if (fault !== undefined) return { fault };
   const { allowed = false, status, patch = "", patchType = "", auditAnnotations = {}, warnings = [] } = response;
   const text = mutating ? Buffer.from(patch, "base64").toString("utf8") : "";

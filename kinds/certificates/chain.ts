@@ -1,6 +1,6 @@
 /** Verifies that a certificate authority issued a certificate. The errors are Go's. Source: crypto/x509 Certificate.Verify. */
 import type { Certificate } from "./certificate.js";
-import { signatureFault } from "./signature.js";
+import { verifySignature } from "./signature.js";
 
 /** The extended key usage that a client's certificate must have. */
 export const CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
@@ -22,7 +22,7 @@ interface ChainQuestion {
 type ChainVerdict = { readonly chain: readonly Certificate[] } | { readonly fault: string };
 
 export function verifyChain({ certificate, others, authorities, purpose, now }: ChainQuestion): ChainVerdict {
-  const own = faultOf(certificate, [], now);
+  const own = validateChainCertificate(certificate, [], now);
   if (own) return { fault: own };
   const search = new ChainSearch(others, authorities, now);
   const is = (authority: Certificate): boolean => authority.raw.equals(certificate.raw);
@@ -35,7 +35,7 @@ export function verifyChain({ certificate, others, authorities, purpose, now }: 
 const SIGNATURE_LIMIT = "x509: signature check attempts limit reached while verifying certificate chain";
 
 /** The error of a certificate at the end of a chain, except for its signature. Source: isValid. */
-function faultOf({ unknown, notBefore, notAfter, maxPath }: Certificate, before: readonly Certificate[], now: number): string | undefined {
+function validateChainCertificate({ unknown, notBefore, notAfter, maxPath }: Certificate, before: readonly Certificate[], now: number): string | undefined {
   if (unknown.length > 0) return "x509: unhandled critical extension";
   const time = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");
   const expired = "x509: certificate has expired or is not yet valid: current time";
@@ -75,15 +75,15 @@ class ChainSearch {
     if (!candidate.subject.equals(child.issuer)) return false;
     this.#signatures++;
     if (this.exhausted || !candidate.key || chain.some((one) => isSame(one, candidate))) return false;
-    const fault = signatureFaultOf(child, candidate) ?? faultOf(candidate, chain, this.now);
+    const fault = checkSignatureFrom(child, candidate) ?? validateChainCertificate(candidate, chain, this.now);
     this.#fault ??= fault;
     return fault === undefined;
   }
 }
 
 /** Source: CheckSignatureFrom. */
-function signatureFaultOf(child: Certificate, { signs, key }: Certificate): string | undefined {
-  return signs ? signatureFault(child, key, "no sha1") : "x509: invalid signature: parent certificate cannot sign this kind of certificate";
+function checkSignatureFrom(child: Certificate, { signs, key }: Certificate): string | undefined {
+  return signs ? verifySignature(child, key, "no sha1") : "x509: invalid signature: parent certificate cannot sign this kind of certificate";
 }
 
 /** Two certificates of one authority with the same key do not extend a chain. Source: alreadyInChain. */

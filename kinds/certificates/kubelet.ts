@@ -6,7 +6,7 @@ const NODE_PREFIX = "system:node:";
 const WITH_RSA = ["digital signature", "key encipherment"];
 
 /** The usage "key encipherment" is optional. */
-function usagesFault(usages: readonly string[], purpose: string): string | undefined {
+function validateUsages(usages: readonly string[], purpose: string): string | undefined {
   const given = new Set(usages);
   const all = [purpose, ...WITH_RSA].sort();
   const without = all.filter((usage) => usage !== "key encipherment");
@@ -20,22 +20,22 @@ const NO_NODE = "subject common name does not begin with system:node:";
 const unwelcome = (what: string): string => `${what} subjectAltNames are not allowed`;
 
 /** Why a request is not valid for a kubelet's client certificate; undefined when it is. */
-export function kubeletClientFault(request: CertificateRequest, usages: readonly string[]): string | undefined {
+export function validateKubeletClientCSR(request: CertificateRequest, usages: readonly string[]): string | undefined {
   if (!isOfNodes(request)) return NOT_OF_NODES;
   const { dns, email, ip, uri } = request.names;
   if (dns.length > 0) return unwelcome("DNS");
   if (email.length > 0) return unwelcome("Email");
   if (ip.length > 0) return unwelcome("IP");
   if (uri.length > 0) return unwelcome("URI");
-  return request.subject.commonName.startsWith(NODE_PREFIX) ? usagesFault(usages, "client auth") : NO_NODE;
+  return request.subject.commonName.startsWith(NODE_PREFIX) ? validateUsages(usages, "client auth") : NO_NODE;
 }
 
 /** Why a request is not valid for a kubelet's serving certificate. */
-export function kubeletServingFault(request: CertificateRequest, usages: readonly string[]): string | undefined {
+export function validateKubeletServingCSR(request: CertificateRequest, usages: readonly string[]): string | undefined {
   if (!isOfNodes(request)) return NOT_OF_NODES;
   const { dns, email, ip, uri } = request.names;
   if (dns.length === 0 && ip.length === 0) return "DNS or IP subjectAltName is required";
   if (email.length > 0) return unwelcome("Email");
   if (uri.length > 0) return unwelcome("URI");
-  return usagesFault(usages, "server auth") ?? (request.subject.commonName.startsWith(NODE_PREFIX) ? undefined : NO_NODE);
+  return validateUsages(usages, "server auth") ?? (request.subject.commonName.startsWith(NODE_PREFIX) ? undefined : NO_NODE);
 }

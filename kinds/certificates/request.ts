@@ -7,7 +7,7 @@ import { DerError, DerReader } from "./der.js";
 import { readAlgorithm, readKey } from "./key.js";
 import { type AlternativeNames, readNames } from "./names.js";
 import { pemBlocks } from "./pem.js";
-import { type SignedContent, signatureFault } from "./signature.js";
+import { type SignedContent, verifySignature } from "./signature.js";
 import { readSubject, type CertificateSubject } from "./subject.js";
 
 /** Why a request is refused, with Go's message. */
@@ -57,6 +57,6 @@ function parse(bytes: Buffer): CertificateRequest {
 
 /** Throws RequestError unless the request is signed with its own key. */
 export function checkSignature(request: CertificateRequest): asserts request is SignedRequest {
-  const fault = signatureFault(request, request.key, "sha1");
+  const fault = verifySignature(request, request.key, "sha1");
   if (fault !== undefined) throw new RequestError(fault);
 }

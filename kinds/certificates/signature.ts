@@ -50,7 +50,7 @@ const SHA1_NAMES: Readonly<Partial<Record<Scheme["key"], string>>> = { RSA: "SHA
 const MIN_RSA_BITS = 1024;
 
 /** Why Go refuses to use an RSA key. Sources: crypto/rsa checkKeySize, checkPublicKey. */
-function rsaFault(key: KeyObject): string | undefined {
+function validateRsaKey(key: KeyObject): string | undefined {
   const { modulusLength: bits = 0, publicExponent = 0n } = key.asymmetricKeyDetails ?? {};
   if (bits < MIN_RSA_BITS) return `${bits}-bit keys are insecure (see https://go.dev/pkg/crypto/rsa#hdr-Minimum_key_size)`;
   if (((Buffer.from(key.export({ format: "jwk" }).n ?? "", "base64url").at(-1) ?? 0) & 1) === 0) return "public modulus is even";
@@ -66,7 +66,7 @@ export interface SignedContent {
 }
 
 /** Why the signature was not made with this key; undefined when it was. SHA-1 is accepted for requests only. */
-export function signatureFault({ algorithm, signed, signature }: SignedContent, key: KeyObject | undefined, sha1: "sha1" | "no sha1"): string | undefined {
+export function verifySignature({ algorithm, signed, signature }: SignedContent, key: KeyObject | undefined, sha1: "sha1" | "no sha1"): string | undefined {
   const scheme = schemeOf(algorithm);
   if (!scheme) return UNSUPPORTED;
   const insecure = scheme.insecure ?? (scheme.hash === "sha1" && sha1 === "no sha1" ? SHA1_NAMES[scheme.key] : undefined);
@@ -74,7 +74,7 @@ export function signatureFault({ algorithm, signed, signature }: SignedContent, 
   const [own, type] = GO_KEYS[key?.asymmetricKeyType ?? ""] ?? [];
   if (!key || !own) return UNSUPPORTED;
   if (own !== scheme.key) return `x509: signature algorithm specifies an ${scheme.key} public key, but have public key of type ${type}`;
-  const fault = own === "RSA" ? rsaFault(key) : undefined;
+  const fault = own === "RSA" ? validateRsaKey(key) : undefined;
   if (fault) return `crypto/rsa: ${fault}`;
   const padding = algorithm.oid === PSS ? { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST } : {};
   if (verify(scheme.hash, signed, { key, ...padding }, signature)) return undefined;

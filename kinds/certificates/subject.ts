@@ -1,6 +1,6 @@
 /** The subject of a certificate, as Go reads and writes it. Attributes that Go ignores are not written. Source: crypto/x509/pkix Name. */
 import { DerError, DerReader, TAG } from "./der.js";
-import { textOf } from "./value.js";
+import { decodeDerString } from "./value.js";
 import { element, oid, sequence, set } from "./write.js";
 
 /** In the order in which they are written: each is one set with all of its values. */
@@ -46,7 +46,7 @@ export function readAttributes(name: Buffer, others: "skip" | "refuse"): NameAtt
     for (const { content } of new DerReader(values.content).rest(TAG.sequence)) {
       const attribute = new DerReader(content);
       const type = attribute.oid();
-      const text = textOf(attribute.any());
+      const text = decodeDerString(attribute.any());
       if (text === undefined && others === "refuse") throw new DerError("x509: invalid RDNSequence: invalid attribute value: unsupported string type");
       if (text === undefined) continue;
       const list = texts.get(type);

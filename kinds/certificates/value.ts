@@ -50,7 +50,7 @@ const OTHERS: Readonly<Record<number, (content: Buffer) => unknown>> = {
 };
 
 /** The string; undefined for other types, and for string types that Go does not know (UniversalString, VisibleString, GeneralString). */
-export function textOf({ class: cls, compound, tag, content }: DerElement): string | undefined {
+export function decodeDerString({ class: cls, compound, tag, content }: DerElement): string | undefined {
   if (cls !== 0 || compound) return undefined;
   OTHERS[tag]?.(content);
   return STRINGS[tag]?.(content);

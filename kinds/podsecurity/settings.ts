@@ -2,7 +2,7 @@
 import { duplicate, type FieldError, invalid } from "../../apimachinery/field.js";
 import { aggregate } from "../gofmt.js";
 import { nameIsDNSLabel, nameIsDNSSubdomain } from "../../apimachinery/names.js";
-import { LATEST, type PodSecurityLevel, levelFault, MODES, type PodSecurityMode, type ModeStandards, type Standard, versionFault } from "./standards.js";
+import { LATEST, type PodSecurityLevel, validateLevel, MODES, type PodSecurityMode, type ModeStandards, type Standard, validateVersion } from "./standards.js";
 
 /** The fields of PodSecurityConfiguration, pod-security.admission.config.k8s.io/v1. */
 export interface PodSecuritySettings {
@@ -27,12 +27,12 @@ const EXEMPTIONS = [
 const defaultErrors = (defaults: NonNullable<PodSecuritySettings["defaults"]>): string[] =>
   MODES.flatMap((mode) => {
     const version = `${mode}-version` as const;
-    const faults = { [mode]: defaults[mode] && levelFault(defaults[mode]), [version]: defaults[version] && versionFault(defaults[version]) };
+    const faults = { [mode]: defaults[mode] && validateLevel(defaults[mode]), [version]: defaults[version] && validateVersion(defaults[version]) };
     return Object.entries(faults).flatMap(([field, fault]) => (fault ? [`${field}: ${fault}`] : []));
   });
 
 /** Why these settings are invalid; undefined when they are valid. */
-export function settingsFault({ defaults = {}, exemptions = {} }: PodSecuritySettings): string | undefined {
+export function validatePodSecuritySettings({ defaults = {}, exemptions = {} }: PodSecuritySettings): string | undefined {
   const wrong = defaultErrors(defaults);
   if (wrong.length > 0) return `PodSecurity configuration error: ${aggregate(wrong)}`;
   const errors = EXEMPTIONS.flatMap(({ field, fault }) => listErrors(exemptions[field] ?? [], `exemptions.${field}`, fault));

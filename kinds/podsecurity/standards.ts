@@ -36,10 +36,10 @@ export const isEquivalent = (a: ModeStandards, b: ModeStandards): boolean =>
   MODES.every((mode) => (a[mode].level === "privileged" && b[mode].level === "privileged") || nameOf(a[mode]) === nameOf(b[mode]));
 
 /** Why a level is invalid; undefined when it is valid. */
-export const levelFault = (text: string): string | undefined => ((LEVELS as readonly string[]).includes(text) ? undefined : LEVEL_TEXT);
+export const validateLevel = (text: string): string | undefined => ((LEVELS as readonly string[]).includes(text) ? undefined : LEVEL_TEXT);
 
 /** Why a version is invalid. Its number must fit into 64 bits. */
-export function versionFault(text: string): string | undefined {
+export function validateVersion(text: string): string | undefined {
   if (text === LATEST) return undefined;
   const minor = /^v1\.(0|[1-9]\d{0,18})$/.exec(text)?.[1];
   return minor !== undefined && BigInt(minor) < 1n << 63n ? undefined : VERSION_TEXT;
@@ -68,7 +68,7 @@ type PolicyLabels = Readonly<Record<string, string>>;
 export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandards): NamespacePolicy {
   const errors: FieldError[] = [];
   if (!labels || !MODES.some((mode) => LABELS[mode].level in labels || LABELS[mode].version in labels)) return { policy: defaults, errors };
-  const read = (label: string, fault: typeof levelFault): string | undefined => {
+  const read = (label: string, fault: typeof validateLevel): string | undefined => {
     const value = labels[label];
     const wrong = value === undefined ? undefined : fault(value);
     if (wrong === undefined) return value;
@@ -76,14 +76,14 @@ export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandar
     return "";
   };
   const standard = (mode: PodSecurityMode): Standard => {
-    const level = read(LABELS[mode].level, levelFault) ?? defaults[mode].level;
-    const version = read(LABELS[mode].version, versionFault) ?? defaults[mode].version;
+    const level = read(LABELS[mode].level, validateLevel) ?? defaults[mode].level;
+    const version = read(LABELS[mode].version, validateVersion) ?? defaults[mode].version;
     return { level: (level || (mode === "enforce" ? "restricted" : "privileged")) as PodSecurityLevel, version: version || LATEST };
   };
   const enforce = standard("enforce");
   const audit = standard("audit");
   const warn = standard("warn");
-  const saysLevel = levelFault(labels[LABELS.enforce.level] ?? "") === undefined;
+  const saysLevel = validateLevel(labels[LABELS.enforce.level] ?? "") === undefined;
   // without a warn label, the enforced level also warns if it is stricter than the default: this helps users of pod templates
   if (!saysLevel || LABELS.warn.level in labels || !isStricter(enforce.level, warn.level)) return { policy: { enforce, audit, warn }, errors };
   const version = LABELS.warn.version in labels ? warn.version : enforce.version;

@@ -53,7 +53,7 @@ export function validateFullyQualifiedName(name: string, path: string): FieldErr
 }
 
 /** The error of google/uuid for a text, "" when it is valid: with or without hyphens, in braces, as a URN. */
-function uuidFault(text: string): string {
+function uuidError(text: string): string {
   const hex = /^[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}$/;
   const fault = (ok: boolean): string => (ok ? "" : "invalid UUID format");
   switch (byteLength(text)) {
@@ -73,7 +73,7 @@ function uuidFault(text: string): string {
 const UUID_FORM = "uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters";
 
 export function validateUID(uid: string, path: string): FieldError[] {
-  const fault = uuidFault(uid);
+  const fault = uuidError(uid);
   if (fault) return [invalid(path, uid, `error validating uid: ${fault}`)];
   return uid.length !== 36 || uid !== uid.toLowerCase() ? [invalid(path, uid, UUID_FORM)] : [];
 }

@@ -29,7 +29,7 @@ const environmentOf = (): CelEnvironment => {
 export const compileSelector = (expression: string): CheckedExpression | { readonly error: string } => environmentOf().compile(expression);
 
 /** The error of an expression, "" when it is valid: its type must be bool or that of an attribute's value. */
-export function selectorFault(expression: string): string {
+export function validateSelectorExpression(expression: string): string {
   const compiled = compileSelector(expression);
   if ("error" in compiled) return `compilation failed: ${compiled.error}`;
   const { type } = compiled;

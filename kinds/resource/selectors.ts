@@ -8,7 +8,7 @@ import { validateLabelName } from "../validation/metadata.js";
 import { byteLength } from "../../apimachinery/names.js";
 import { validateSlice } from "./lists.js";
 import { validateDriverName, validateLabelValue } from "./names.js";
-import { selectorFault } from "./selectorenvironment.js";
+import { validateSelectorExpression } from "./selectorenvironment.js";
 import { repeats } from "../../apimachinery/lists.js";
 import { validateOneOf } from "../validation/core.js";
 
@@ -25,7 +25,7 @@ function validateSelector(selector: DeviceSelector, path: string): FieldError[] 
   const expression = selector.cel.expression ?? "";
   // An expression that is too long is not compiled.
   if (byteLength(expression) > MAX_EXPRESSION) return [tooLong(`${path}.cel.expression`, MAX_EXPRESSION)];
-  const fault = selectorFault(expression);
+  const fault = validateSelectorExpression(expression);
   return fault ? [invalid(`${path}.cel.expression`, expression, fault)] : [];
 }
 

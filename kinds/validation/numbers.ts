@@ -6,7 +6,7 @@ import { isValidPercent } from "../../apimachinery/names.js";
 const MAX = 2n ** 63n - 1n;
 
 /** Go's error of strconv.ParseInt(text, 10, 64); undefined for a valid text. */
-export function parseInt64Fault(text: string): string | undefined {
+export function validateInt64(text: string): string | undefined {
   const fault = (why: string): string => `strconv.ParseInt: parsing ${quote(text)}: ${why}`;
   if (!/^[+-]?\d+$/.test(text)) return fault("invalid syntax");
   const n = wholeNumber(text);

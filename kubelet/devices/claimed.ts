@@ -1,6 +1,6 @@
 /** The devices that containers get from the claims of their pod. Pure. Source: pkg/kubelet/cm/dra/manager.go. */
 import type { Node, Pod } from "../../controllers/runtime/api.js";
-import { type ResourceClaim, referenceOf } from "../../controllers/runtime/resourceclaims.js";
+import { type ResourceClaim, resolvePodClaim } from "../../controllers/runtime/resourceclaims.js";
 import { quantityValue } from "../../apimachinery/quantity.js";
 import { amountOf } from "../../kinds/resourcelist.js";
 import type { Container, ContainerStatus, PodStatus, ResourceStatus } from "../../kinds/schema/api/core.v1.js";
@@ -15,7 +15,7 @@ export type ClaimLookup = (name: string) => ResourceClaim | undefined;
 function devicesOf(pod: Pod, container: Container, claimOf: ClaimLookup): (readonly [name: string, devices: readonly DeviceRequestAllocationResult[]])[] {
   return (container.resources?.claims ?? []).map(({ name, request }) => {
     const entry = pod.spec.resourceClaims?.find((one) => one.name === name);
-    const reference = entry && referenceOf(pod, entry);
+    const reference = entry && resolvePodClaim(pod, entry);
     const results = (typeof reference === "object" && claimOf(reference.name)?.status?.allocation?.devices?.results) || [];
     const [base] = (request ?? "").split("/");
     return [request ? `${name}/${request}` : name, results.filter((one) => !request || one.request.split("/")[0] === base)];

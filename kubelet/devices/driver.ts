@@ -1,7 +1,7 @@
 /** The driver for simulated GPUs: publishes a ResourceSlice for each node that has some, and the class that pods ask for. */
 import { NODES, type Node } from "../../controllers/runtime/api.js";
-import { isAlreadyExists, isNotFound, unless } from "../../controllers/runtime/errors.js";
-import { createQueue, stoppable } from "../../controllers/runtime/queue.js";
+import { isAlreadyExists, isNotFound, ignoreErrors } from "../../controllers/runtime/errors.js";
+import { createWorkQueue, stoppable } from "../../controllers/runtime/queue.js";
 import { DEVICE_CLASSES, type DeviceClass, RESOURCE_SLICES, type ResourceSlice } from "../../controllers/runtime/resourceclaims.js";
 import type { ControllerContext, RunningController } from "../../controllers/runtime/types.js";
 import { semanticEqual } from "../../kinds/validation/equality.js";
@@ -22,7 +22,7 @@ export function runGPUDriver(ctx: ControllerContext): RunningController {
   const nodes = ctx.informers.informer<Node>(NODES);
   const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
   const sliceClient = client.resource<ResourceSlice>(RESOURCE_SLICES);
-  const queue = createQueue(ctx, {
+  const queue = createWorkQueue(ctx, {
     name: "gpu-driver",
     reconcile: async (name) => {
       const node = nodes.get("", name);
@@ -30,12 +30,12 @@ export function runGPUDriver(ctx: ControllerContext): RunningController {
       const wanted = node && !node.metadata.deletionTimestamp ? gpuSlice(node) : undefined;
       const present = slices.get("", sliceName(name));
       if (!wanted) {
-        if (present) await sliceClient.delete("", sliceName(name)).catch(unless(isNotFound));
+        if (present) await sliceClient.delete("", sliceName(name)).catch(ignoreErrors(isNotFound));
         return;
       }
-      await client.resource<DeviceClass>(DEVICE_CLASSES).create("", GPU_CLASS).catch(unless(isAlreadyExists));
-      if (!present) await sliceClient.create("", wanted).catch(unless(isAlreadyExists));
-      else await sliceClient.modify("", sliceName(name), (now) => renewed(now, wanted)).catch(unless(isNotFound));
+      await client.resource<DeviceClass>(DEVICE_CLASSES).create("", GPU_CLASS).catch(ignoreErrors(isAlreadyExists));
+      if (!present) await sliceClient.create("", wanted).catch(ignoreErrors(isAlreadyExists));
+      else await sliceClient.modify("", sliceName(name), (now) => renewed(now, wanted)).catch(ignoreErrors(isNotFound));
     },
   });
   const seen = (node: Node, old?: Node): void => {

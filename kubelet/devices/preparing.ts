@@ -1,6 +1,6 @@
 /** Pods whose claims are not reserved for them do not start. Source: pkg/kubelet/cm/dra/manager.go prepareResources, kuberuntime_manager.go SyncPod. */
 import type { Pod } from "../../controllers/runtime/api.js";
-import { isFor, referenceOf } from "../../controllers/runtime/resourceclaims.js";
+import { isClaimForPod, resolvePodClaim } from "../../controllers/runtime/resourceclaims.js";
 import { AT_ONCE } from "../pace.js";
 import type { PodStage } from "../podworkers/stages.js";
 import type { ClaimLookup } from "./claimed.js";
@@ -9,15 +9,15 @@ import type { ClaimLookup } from "./claimed.js";
 const BACK_OFF_MS = 10_000;
 
 /** Why the pod cannot have its devices; undefined when it can. */
-export function claimFault({ metadata, spec, status }: Pod, claimOf: ClaimLookup): string | undefined {
+export function validateResourceClaims({ metadata, spec, status }: Pod, claimOf: ClaimLookup): string | undefined {
   const { namespace, name, uid } = metadata;
   for (const entry of spec.resourceClaims ?? []) {
-    const reference = referenceOf({ metadata, spec, status }, entry);
+    const reference = resolvePodClaim({ metadata, spec, status }, entry);
     if (reference === "unneeded") continue;
     if (reference === "missing") return `pod "${namespace}/${name}": ResourceClaim not created yet`;
     const claim = claimOf(reference.name);
     if (!claim) return `fetch ResourceClaim ${reference.name}: resourceclaims.resource.k8s.io "${reference.name}" not found`;
-    if (reference.own && !isFor({ metadata, spec }, claim))
+    if (reference.own && !isClaimForPod({ metadata, spec }, claim))
       return `ResourceClaim ${namespace}/${reference.name} was not created for Pod ${namespace}/${name} (Pod is not owner)`;
     if (!claim.status?.reservedFor?.some((consumer) => consumer.uid === uid))
       return `pod ${name} (${uid}) is not allowed to use ResourceClaim ${reference.name} (${claim.metadata.uid})`;

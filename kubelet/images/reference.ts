@@ -30,7 +30,7 @@ function splitDomain(image: string): [domain: string, rest: string] {
 }
 
 /** What is wrong with a digest; undefined when it is valid. */
-function digestFault(digest: string): string | undefined {
+function validateDigest(digest: string): string | undefined {
   const [algorithm = "", hex = ""] = digest.split(":");
   const length = DIGEST_LENGTHS[algorithm];
   if (length === undefined) return "unsupported digest algorithm";
@@ -47,7 +47,7 @@ export function parseReference(image: string): ImageReference | string {
   const [matched, , path = "", tag, digest] = REFERENCE.exec(`${domain}/${rest}`) ?? [];
   if (matched === undefined) return REFERENCE.test(`${domain}/${rest}`.toLowerCase()) ? "repository name must be lowercase" : "invalid reference format";
   if (path.length > 255) return "repository name must not be more than 255 characters";
-  const fault = digest === undefined ? undefined : digestFault(digest);
+  const fault = digest === undefined ? undefined : validateDigest(digest);
   return fault ?? { domain, path, ...(tag === undefined ? {} : { tag }), ...(digest === undefined ? {} : { digest }) };
 }
 

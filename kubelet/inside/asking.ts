@@ -18,7 +18,7 @@ export interface ProbeResult {
 /** The container that is probed. */
 interface ProbeTarget {
   readonly container: RunningContainer;
-  readonly containers: Pick<Containers, "connect" | "natureOf">;
+  readonly containers: Pick<Containers, "connect" | "classifyCommand">;
   readonly spec: Spec;
   readonly ip: string;
   readonly clock: Clock;

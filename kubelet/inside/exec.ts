@@ -32,8 +32,8 @@ function collector(): { readonly stream: Writable; readonly chunks: Uint8Array[]
 }
 
 /** Whether mockube lacks a program that the image has. The command is then taken to succeed. */
-export const isUnknownCommand = (containers: Pick<Containers, "natureOf">, { image = "" }: Spec, command: readonly string[]): boolean =>
-  containers.natureOf(heldImage(image).full, command, undefined, { isExecuted: true }) === "none";
+export const isUnknownCommand = (containers: Pick<Containers, "classifyCommand">, { image = "" }: Spec, command: readonly string[]): boolean =>
+  containers.classifyCommand(heldImage(image).full, command, undefined, { isExecuted: true }) === "none";
 
 /** Runs a command to its end; undefined after a timeout. Throws SystemError where it cannot start. */
 export async function run(

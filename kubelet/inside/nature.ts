@@ -1,5 +1,5 @@
 import type { PodSpec } from "../../kinds/schema/api/core.v1.js";
-import type { Containers, Nature, Where } from "../../programs/container.js";
+import type { Containers, ProgramActivity, Where } from "../../programs/container.js";
 import { endsWell, isQuiet } from "../command.js";
 import { heldImage } from "../identity.js";
 import { isAsItComes } from "../ports.js";
@@ -21,7 +21,7 @@ const isAsked = (container: ContainerSpec, isSilent: boolean): boolean =>
   });
 
 /** Whether the container ends by itself, so that its log must be there afterwards. */
-export const isHeardLater = ({ course, spec }: ContainerRuntime, policy: string): boolean => {
+export const runsToCompletion = ({ course, spec }: ContainerRuntime, policy: string): boolean => {
   const { seconds = Number.POSITIVE_INFINITY } = course?.run ?? {};
   return seconds === 0 || (Number.isFinite(seconds) && (spec.restartPolicy ?? policy) !== "Always");
 };
@@ -52,21 +52,21 @@ export function foreignFolders(
 }
 
 /** Whether a container's program starts at once. One that only waits starts when a client or a probe needs it. */
-export function natureOf(
-  containers: Pick<Containers, "natureOf">,
+export function classifyContainer(
+  containers: Pick<Containers, "classifyCommand">,
   c: ContainerRuntime,
   pod: Pick<PodSpec, "restartPolicy" | "securityContext" | "volumes">,
   recipe: () => Recipe,
   foreign?: readonly string[],
-): Nature {
+): ProgramActivity {
   const { spec } = c;
   const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
   const { command, args } = hasReferences ? recipe() : spec;
   const where = { mounts: () => recipe().mounts, places: spec.volumeMounts ?? [], restriction: restrictionOf(pod, spec), foreign };
-  const nature = containers.natureOf(heldImage(spec.image ?? "").full, command, args, where);
+  const nature = containers.classifyCommand(heldImage(spec.image ?? "").full, command, args, where);
   if (nature === "none") return nature;
   const isSilent = isQuiet([...(command ?? []), ...(args ?? [])]);
   if (isAsked(spec, isSilent)) return "acts";
   if (isSilent) return "waits";
-  return isHeardLater(c, pod.restartPolicy ?? "Always") ? "acts" : nature;
+  return runsToCompletion(c, pod.restartPolicy ?? "Always") ? "acts" : nature;
 }

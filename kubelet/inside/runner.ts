@@ -8,7 +8,7 @@ import { portOf } from "../ports.js";
 import { allOf, type ContainerRuntime, type PodRuntime, PROBES, type Probe } from "../runtimemanager/runtime.js";
 import { type ProbeResult, ask } from "./asking.js";
 import { runHook } from "./hooks.js";
-import { foreignFolders, isHeardLater, natureOf } from "./nature.js";
+import { foreignFolders, runsToCompletion, classifyContainer } from "./nature.js";
 import { atMost, PodWork } from "./podwork.js";
 import { ContainerProgram, type Keeper } from "./program.js";
 import { rivalsOf } from "./rivals.js";
@@ -85,7 +85,7 @@ export function createRunner(options: RunnerOptions): Runner {
   };
 
   const isSimulated = (pod: Pod, runtime: PodRuntime, c: ContainerRuntime): boolean =>
-    natureOf(containers, c, pod.spec, () => world.recipeOf(runtime, c, c.spec, world.keep(pod, c))) === "none";
+    classifyContainer(containers, c, pod.spec, () => world.recipeOf(runtime, c, c.spec, world.keep(pod, c))) === "none";
 
   const stop = createStopper({ clock, work, hook, moved, tell: options.tell });
   const wake = createWaker(moved);
@@ -103,7 +103,7 @@ export function createRunner(options: RunnerOptions): Runner {
       const recipe = (): Recipe => world.recipeOf(runtime, c, c.spec, kept);
       const standIn = options.standInFor?.(pod, c.spec);
       const foreign = foreignFolders(pod.spec ?? {}, runtime, c.spec, (init) => isSimulated(pod, runtime, init));
-      const nature = standIn ? "acts" : natureOf(containers, c, pod.spec ?? {}, recipe, foreign);
+      const nature = standIn ? "acts" : classifyContainer(containers, c, pod.spec ?? {}, recipe, foreign);
       if (c.state.kind !== "running") return undefined;
       const since = Date.parse(c.state.startedAt);
       // The status has whole seconds. A program that starts at once has the present time, also where its container has run since before a restart.
@@ -117,7 +117,7 @@ export function createRunner(options: RunnerOptions): Runner {
           runtime,
           Promise.allSettled(woken).then(() => (nature === "waits" ? wake(runtime, c).catch(() => {}) : undefined)),
         );
-      if (nature === "waits" || (nature === "none" && !isHeardLater(c, policy))) return undefined;
+      if (nature === "waits" || (nature === "none" && !runsToCompletion(c, policy))) return undefined;
       try {
         c.program.start();
       } catch (error) {

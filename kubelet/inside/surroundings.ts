@@ -10,9 +10,9 @@ import { type StoredService, servicesIn } from "../endpoints.js";
 import type { RuntimeManagerOptions } from "../runtimemanager/index.js";
 import type { ContainerRuntime, PodRuntime } from "../runtimemanager/runtime.js";
 import { lastSync } from "./confighistory.js";
-import { startFault } from "./recipe/fault.js";
+import { validateContainerStart } from "./recipe/fault.js";
 import { recipeOf } from "./recipe/index.js";
-import { mountpointFault, notMounted } from "./recipe/mountpoint.js";
+import { validateMountpoints, notMounted } from "./recipe/mountpoint.js";
 import { type StartSnapshot, takeStartSnapshot } from "./recipe/start.js";
 import { createPodTokens } from "./tokens.js";
 import type { KubeletEnvironment, Recipe, PodEnvironment } from "./types.js";
@@ -128,8 +128,8 @@ export function createWorld(
 
   const around = ({ metadata: { namespace = "", name = "", uid = "" }, spec }: Pod): Around => new Around({ namespace, name, uid, node: spec.nodeName ?? "" });
   return {
-    faultOf: (pod, c) => startFault(pod, c.spec, around(pod)),
-    mountFault: (pod, c, containers) => mountpointFault(pod, c.spec, around(pod), containers),
+    faultOf: (pod, c) => validateContainerStart(pod, c.spec, around(pod)),
+    mountFault: (pod, c, containers) => validateMountpoints(pod, c.spec, around(pod), containers),
     notMounted: (pod, c, place, why) => notMounted(pod, c.spec, around(pod), place, why),
     keep(pod, c) {
       const kept = takeStartSnapshot(pod, c.spec, around(pod));

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { NODES, type Node } from "../../controllers/runtime/api.js";
 import { isNodeReady } from "../../controllers/runtime/nodes.js";
-import { createQueue } from "../../controllers/runtime/queue.js";
+import { createWorkQueue } from "../../controllers/runtime/queue.js";
 import { timestamp } from "../../controllers/runtime/time.js";
 import type { ControllerContext, RunningController } from "../../controllers/runtime/types.js";
 import { internalAddress } from "../addresses.js";
@@ -91,7 +91,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     if (!reach || !isNodeReady(node)) greet(node);
   };
 
-  const statuses = createQueue(ctx, {
+  const statuses = createWorkQueue(ctx, {
     name: "kubelet-nodes",
     workers: 64,
     reconcile: async (name) => {

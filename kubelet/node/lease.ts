@@ -3,10 +3,10 @@
  * component-helpers/apimachinery/lease/controller.go.
  */
 import type { Informer, ResourceRef } from "../../client/client.js";
-import type { As, Node } from "../../controllers/runtime/api.js";
-import { isAlreadyExists, isForbidden, isNotFound, messageOf } from "../../controllers/runtime/errors.js";
+import type { WithObjectMeta, Node } from "../../controllers/runtime/api.js";
+import { isAlreadyExists, isForbidden, isNotFound, errorMessage } from "../../controllers/runtime/errors.js";
 import { isNodeReady } from "../../controllers/runtime/nodes.js";
-import { createQueue } from "../../controllers/runtime/queue.js";
+import { createWorkQueue } from "../../controllers/runtime/queue.js";
 import { microTimestamp } from "../../controllers/runtime/time.js";
 import type { ControllerContext, RunningController, Timer } from "../../controllers/runtime/types.js";
 import type * as coordination from "../../kinds/schema/api/coordination.v1.js";
@@ -14,7 +14,7 @@ import { clientAs } from "../nodeclients.js";
 import { PerNode } from "../pernode.js";
 import { isStopped } from "./status.js";
 
-export type NodeLease = As<coordination.Lease>;
+export type NodeLease = WithObjectMeta<coordination.Lease>;
 
 export const LEASES: ResourceRef = { group: "coordination.k8s.io", version: "v1", resource: "leases" };
 export const LEASE_NAMESPACE = "kube-node-lease";
@@ -74,7 +74,7 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
   let renewing: Promise<void> | undefined;
   const renewOnce = (): Promise<void> => {
     renewing ??= renewAll()
-      .catch((error: unknown) => ctx.log.warn({ error: messageOf(error) }, "renewing the Leases of nodes"))
+      .catch((error: unknown) => ctx.log.warn({ error: errorMessage(error) }, "renewing the Leases of nodes"))
       .finally(() => {
         renewing = undefined;
       });
@@ -88,7 +88,7 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
   };
   timer = ctx.clock.setTimeout(look, renewMs, "periodic");
 
-  const queue = createQueue(ctx, {
+  const queue = createWorkQueue(ctx, {
     name: "kubelet-leases",
     workers: 64,
     reconcile: async (name) => {

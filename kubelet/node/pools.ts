@@ -1,6 +1,6 @@
 /** Node objects for simulated nodes: those of a new cluster, and those that are added later. */
 import type { Node } from "../../controllers/runtime/api.js";
-import { CONTROLLER_ATTACHES } from "../../controllers/runtime/attachables.js";
+import { CONTROLLER_MANAGED_ATTACH_ANNOTATION } from "../../controllers/runtime/attachables.js";
 import type { Taint } from "../../kinds/schema/api/core.v1.js";
 import { createSubnets } from "../subnets.js";
 import { BETA_REGION, BETA_ZONE, HOSTNAME, REGION, ZONE } from "../../kinds/core/node/labels.js";
@@ -43,7 +43,7 @@ export function nodeOf(name: string, zone: string, { machineType = "mockube.larg
     metadata: {
       name,
       // Kubelets set this annotation when they register. The controller attaches volumes only to nodes that have it.
-      annotations: { [CONTROLLER_ATTACHES]: "true" },
+      annotations: { [CONTROLLER_MANAGED_ATTACH_ANNOTATION]: "true" },
       labels: {
         "beta.kubernetes.io/arch": "amd64",
         "beta.kubernetes.io/instance-type": machineType,

@@ -1,5 +1,5 @@
 import { NODES, type Node } from "../../controllers/runtime/api.js";
-import { createQueue } from "../../controllers/runtime/queue.js";
+import { createWorkQueue } from "../../controllers/runtime/queue.js";
 import { timestamp } from "../../controllers/runtime/time.js";
 import type { ControllerContext, RunningController } from "../../controllers/runtime/types.js";
 import { clientAs, ignoreGone } from "../nodeclients.js";
@@ -41,7 +41,7 @@ export function runPressure(ctx: ControllerContext): Pressure {
     ctx.recorder("kubelet", name).event(nodeRef(name), "Normal", reason, `Node ${name} status is now: ${reason}`);
   };
 
-  const queue = createQueue(ctx, {
+  const queue = createWorkQueue(ctx, {
     name: "kubelet-pressure",
     workers: 8,
     reconcile: async (name) => {

@@ -2,7 +2,7 @@
 import type { ResourceClient } from "../../client/client.js";
 import { keyOf, type Node, type Pod, splitKey } from "../../controllers/runtime/api.js";
 import { isPodTerminal } from "../../controllers/runtime/podutil.js";
-import { createQueue } from "../../controllers/runtime/queue.js";
+import { createWorkQueue } from "../../controllers/runtime/queue.js";
 import { timestamp } from "../../controllers/runtime/time.js";
 import type { ControllerContext, ReconcileResult, RunningController } from "../../controllers/runtime/types.js";
 import type { PodRejection } from "../allocation/admission.js";
@@ -111,7 +111,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     return undefined;
   };
 
-  const queue = createQueue(ctx, {
+  const queue = createWorkQueue(ctx, {
     name: "kubelet",
     // Workers only wait for their own writes, and writes of the same turn share a commit.
     workers: 256,

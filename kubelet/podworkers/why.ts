@@ -1,12 +1,12 @@
 /** Explains why a pod is not Ready or not deleted yet, from what its node knows. Pure; called when a client asks. */
 import type { Node, Pod } from "../../controllers/runtime/api.js";
 import type { NamedObject, DecisionStatement } from "../../controllers/runtime/journal.js";
-import { type Phrase, quoted, say } from "../../controllers/runtime/phrase.js";
+import { type Phrase, verbatim, say } from "../../controllers/runtime/phrase.js";
 import { isPodReady, podCondition } from "../../controllers/runtime/podutil.js";
 import { parseTime } from "../../controllers/runtime/time.js";
 import { isStopped } from "../node/status.js";
 import type { ContainerRuntime, ContainerExit, PodRuntime } from "../runtimemanager/runtime.js";
-import type { VolumeFault } from "../volumemanager/volumes.js";
+import type { VolumeFailure } from "../volumemanager/volumes.js";
 
 interface WhyFacts {
   readonly pod: Pod;
@@ -19,7 +19,7 @@ interface WhyFacts {
   /** Volumes of the pod that are not attached to its node. */
   readonly unattached?: readonly string[];
   /** Volumes that cannot be mounted, with the reasons. */
-  readonly faults?: readonly VolumeFault[];
+  readonly faults?: readonly VolumeFailure[];
   /** Image pull secrets that do not exist. */
   readonly pullSecrets?: readonly string[];
   /** When the pod's present stage ends, in milliseconds; undefined where only a change in the API can end it. */
@@ -130,7 +130,7 @@ const closedGates = (pod: Pod): string[] =>
 function notResized(pod: Pod): DecisionStatement[] {
   const held = podCondition(pod, "PodResizePending");
   const unblocks = say`other pods leave its node, or it asks for less`;
-  return held ? [aboutPod(pod, say`is not resized`, { because: quoted(held.message ?? ""), rule: held.reason, unblocks })] : [];
+  return held ? [aboutPod(pod, say`is not resized`, { because: verbatim(held.message ?? ""), rule: held.reason, unblocks })] : [];
 }
 
 /** `pod` is bound to a node. */
@@ -146,7 +146,7 @@ export function whyPod(facts: WhyFacts): DecisionStatement[] {
       failed?.state.kind === "terminated"
         ? ended(say`its container ${failed.spec.name}`, failed.state)
         : pod.status.reason
-          ? quoted(pod.status.reason)
+          ? verbatim(pod.status.reason)
           : say`it has Failed`;
     const unblocks = pod.metadata.ownerReferences?.length ? say`its controller creates another` : say`it is deleted and created again`;
     return [aboutPod(pod, say`is over`, { because, rule: policyOf(pod), unblocks })];

@@ -2,7 +2,7 @@
 import type { Informers, ResourceRef } from "../../client/client.js";
 import type { Pod } from "../../controllers/runtime/api.js";
 import type { DecisionJournal, NamedObject, DecisionStatement } from "../../controllers/runtime/journal.js";
-import { type Phrase, quoted, say } from "../../controllers/runtime/phrase.js";
+import { type Phrase, verbatim, say } from "../../controllers/runtime/phrase.js";
 import type { Place } from "../../programs/container.js";
 import { type Addresses, internalAddress } from "../addresses.js";
 import { type NetworkPolicy, type PolicyPeer, type PolicedPod, type PolicyProtocol, type Stopped, findBlockingPolicy } from "./plan.js";
@@ -43,7 +43,7 @@ function portOf({ spec }: Pod, name: string, protocol: PolicyProtocol): number |
   return ports.find((port) => port.name === name && (port.protocol ?? "TCP") === protocol)?.containerPort;
 }
 
-const listed = (names: readonly string[]): Phrase => (names.length < 2 ? quoted(names.join()) : say`${names.slice(0, -1).join(", ")} and ${names.at(-1)}`);
+const listed = (names: readonly string[]): Phrase => (names.length < 2 ? verbatim(names.join()) : say`${names.slice(0, -1).join(", ")} and ${names.at(-1)}`);
 
 /** Explains a blocked connection for one of its two pods. */
 function statementOf(
@@ -53,7 +53,7 @@ function statementOf(
   about: NamedObject,
 ): DecisionStatement {
   const called = ({ address, pod: one }: PolicyPeer): Phrase =>
-    one ? (one.namespace === about.namespace ? quoted(one.name) : say`${one.name} of ${one.namespace}`) : quoted(address);
+    one ? (one.namespace === about.namespace ? verbatim(one.name) : say`${one.name} of ${one.namespace}`) : verbatim(address);
   const port = say`port ${place.port}${protocol === "TCP" ? "" : ` (${protocol})`}`;
   const isCaller = from.pod?.name === about.name && from.pod.namespace === about.namespace;
   const way = direction === "Egress" ? say`egress of ${pod.name}` : say`ingress of ${pod.name}`;

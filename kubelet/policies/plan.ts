@@ -1,5 +1,5 @@
 /** Decides which connections NetworkPolicies allow. Pure. Source: staging/src/k8s.io/api/networking/v1/types.go, whose comments are the specification. */
-import type { As } from "../../controllers/runtime/api.js";
+import type { WithObjectMeta } from "../../controllers/runtime/api.js";
 import { matchesLabelSelector } from "../../kinds/labels.js";
 import type * as networking from "../../kinds/schema/api/networking.v1.js";
 import { isWithin } from "../addresses.js";
@@ -43,7 +43,7 @@ export interface Stopped {
   readonly policies: readonly string[];
 }
 
-export type NetworkPolicy = As<networking.NetworkPolicy>;
+export type NetworkPolicy = WithObjectMeta<networking.NetworkPolicy>;
 
 /** Without `policyTypes` a policy is about ingress, and also about egress where it has egress rules. */
 const isAbout = ({ policyTypes, egress }: networking.NetworkPolicySpec, direction: Direction): boolean =>

@@ -2,7 +2,7 @@
 import type { Pod } from "../../controllers/runtime/api.js";
 import type { ControllerContext, RunningController } from "../../controllers/runtime/types.js";
 import type { Behaviour } from "../behaviour.js";
-import { environmentFault, type Lookup } from "../config.js";
+import { validateEnvironment, type Lookup } from "../config.js";
 import { FOR_EVER } from "../course.js";
 import type { PodEvent } from "../events.js";
 import type { ConfigHistory } from "../inside/confighistory.js";
@@ -13,7 +13,7 @@ import type { InsideOptions, KubeletEnvironment } from "../inside/types.js";
 import type { AddressAllocator } from "../network.js";
 import { recoverRuntime } from "./recover.js";
 import { allOf, type ContainerRuntime, type PodRuntime } from "./runtime.js";
-import { seccompFault } from "./seccomp.js";
+import { validateSeccompProfile } from "./seccomp.js";
 
 export interface RuntimeManagerOptions {
   readonly network: Pick<AddressAllocator, "allocate" | "nodeIP" | "release">;
@@ -85,8 +85,8 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       return runtime;
     },
     find,
-    environmentFault: (pod, c) => environmentFault(pod, c.spec, lookup(pod.metadata.namespace ?? "")) ?? world.faultOf(pod, c),
-    creationFault: (pod, c) => inside && seccompFault(pod, c.spec, (path) => inside.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined),
+    environmentFault: (pod, c) => validateEnvironment(pod, c.spec, lookup(pod.metadata.namespace ?? "")) ?? world.faultOf(pod, c),
+    creationFault: (pod, c) => inside && validateSeccompProfile(pod, c.spec, (path) => inside.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined),
     mountFault: (pod, c) => inside && world.mountFault(pod, c, inside.containers),
     excess: (pod, runtime) => inside && findStorageExcess(pod, runtime, inside),
     address: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) => (hostNetwork ? network.nodeIP(nodeName) : network.allocate(nodeName, uid)),

@@ -9,7 +9,7 @@ const ROOT = "/var/lib/kubelet/seccomp";
  * Why the runtime cannot create a container: the node lacks its seccomp profile. `exists`: whether the node has a file. Sources: helpers.go getSeccompProfile,
  * containerd's internal/cri/sputil and contrib/seccomp WithProfile.
  */
-export function seccompFault({ spec }: Pod, { securityContext = {} }: ContainerSpec, exists: (path: string) => boolean): string | undefined {
+export function validateSeccompProfile({ spec }: Pod, { securityContext = {} }: ContainerSpec, exists: (path: string) => boolean): string | undefined {
   const { type, localhostProfile = "" } = securityContext.seccompProfile ?? spec.securityContext?.seccompProfile ?? {};
   if (type !== "Localhost" || securityContext.privileged) return undefined;
   const path = posix.join(ROOT, localhostProfile);

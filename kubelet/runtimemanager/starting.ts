@@ -4,7 +4,7 @@ import { timestamp } from "../../controllers/runtime/time.js";
 import type { Volume } from "../../kinds/schema/api/core.v1.js";
 import { created, type NeededImage, creationFailed, notStarted, type PodEvent } from "../events.js";
 import type { PodView } from "../podworkers/view.js";
-import { rootFault } from "../user.js";
+import { verifyRunAsNonRoot } from "../user.js";
 import { type ContainerSpec, type ContainerRuntime, NOT_STARTED, START_ERROR, startContainer, stopContainer } from "./runtime.js";
 
 /** How often the kubelet retries a failed start: pod_workers.go backOffPeriod. */
@@ -36,7 +36,7 @@ export function startPodContainer(view: PodView, c: ContainerRuntime): PodEvent[
   if (!neededImages(pod, c.spec).every((needed) => ensureImage(view, c, needed, events))) return events;
   delete c.pull;
   const course = behaviour.course(pod, c.spec, c.role);
-  const unconfigured = view.runtimes.environmentFault(pod, c) ?? rootFault(pod, c.spec, course.user);
+  const unconfigured = view.runtimes.environmentFault(pod, c) ?? verifyRunAsNonRoot(pod, c.spec, course.user);
   const fault = unconfigured ?? view.runtimes.creationFault(pod, c);
   if (fault !== undefined) {
     c.configAt = now + SYNC_MS;

@@ -1,6 +1,6 @@
 /** The metrics of a kubelet for Prometheus. Sources: pkg/kubelet/metrics, its collectors/resource_metrics.go, cadvisor's metrics/prometheus.go. */
 import type { Pod } from "../../controllers/runtime/api.js";
-import { type MetricFamily, textOf } from "../../kinds/prometheus.js";
+import { type MetricFamily, formatMetrics } from "../../kinds/prometheus.js";
 import { quantityValue } from "../../apimachinery/quantity.js";
 import type { KubeletHost } from "./host.js";
 import { type Summary, summaryOf } from "./summary.js";
@@ -33,7 +33,7 @@ export function resourceMetrics(host: KubeletHost): string {
       list.map(({ labels, used }) => ({ labels, value: used.memory.workingSetBytes, time })),
     ),
   ]);
-  return textOf([
+  return formatMetrics([
     ...families,
     gauge(
       "container_start_time_seconds",
@@ -81,7 +81,7 @@ export function cadvisorMetrics(host: KubeletHost): string {
       help,
       containers.map((of) => ({ labels: of.labels, value: value(of), time })),
     );
-  return textOf([
+  return formatMetrics([
     gauge(
       "cadvisor_version_info",
       "A metric with a constant '1' value labeled by kernel version, OS version, docker version, cadvisor version & cadvisor revision.",
@@ -118,7 +118,7 @@ export function ownMetrics(host: KubeletHost): string {
       `[ALPHA] ${help}`,
       [...volumes.values()].map((of) => ({ labels: { namespace: of.pvcRef.namespace, persistentvolumeclaim: of.pvcRef.name }, value: value(of) })),
     );
-  return textOf([
+  return formatMetrics([
     gauge("kubelet_node_name", "[ALPHA] The node's name. The count is always 1.", [{ labels: { node: host.node.metadata.name ?? "" }, value: 1 }]),
     gauge("kubelet_running_containers", "[ALPHA] Number of containers currently running", [{ labels: { container_state: "running" }, value: running }]),
     gauge("kubelet_running_pods", "[ALPHA] Number of pods that have a running pod sandbox", [{ value: pods.length }]),

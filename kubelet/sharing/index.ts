@@ -3,11 +3,11 @@
  * which the others count it. A node whose Lease has expired is taken over.
  */
 import type { Informers, ResourceClient } from "../../client/client.js";
-import { createTurns } from "../../client/turns.js";
+import { createLimiter } from "../../client/turns.js";
 import { NODES, type Node } from "../../controllers/runtime/api.js";
-import { forAll } from "../../controllers/runtime/atonce.js";
-import { isConflict, isNotFound, messageOf, unless } from "../../controllers/runtime/errors.js";
-import type { Clock, Log } from "../../controllers/runtime/types.js";
+import { forEachConcurrently } from "../../controllers/runtime/atonce.js";
+import { isConflict, isNotFound, errorMessage, ignoreErrors } from "../../controllers/runtime/errors.js";
+import type { Clock, Logger } from "../../controllers/runtime/types.js";
 import { LEASE_NAMESPACE, LEASES, type NodeLease } from "../node/lease.js";
 import { isStopped } from "../node/status.js";
 import { Expiry } from "./expiry.js";
@@ -21,7 +21,7 @@ interface SharingOptions {
   /** A client that does not wait behind other writes: a late renewal costs the node. */
   readonly leases: ResourceClient<NodeLease>;
   readonly clock: Clock;
-  readonly log: Log;
+  readonly log: Logger;
   readonly random: () => number;
   /** The name of this process, which no other one has. */
   readonly identity: string;
@@ -72,11 +72,11 @@ export function shareByLeases({ informers, leases: client, random, identity, own
       if (!node || !(await held.renew(name, ownedBy(node)))) lose(name);
     } catch (error) {
       held.postpone(name, random() * RETRY_MS);
-      log.warn({ node: name, error: messageOf(error) }, "cannot renew the Lease of a node");
+      log.warn({ node: name, error: errorMessage(error) }, "cannot renew the Lease of a node");
     }
   };
   const renewals = new Map<string, Promise<unknown>>();
-  const inTurn = createTurns(RENEWALS_AT_ONCE);
+  const inTurn = createLimiter(RENEWALS_AT_ONCE);
   /** Does not wait for the renewals, so that a request without a response delays no other node. */
   const startRenewals = async (): Promise<void> => {
     for (const name of held.due()) {
@@ -91,8 +91,8 @@ export function shareByLeases({ informers, leases: client, random, identity, own
     else if (member.due().length > 0) await member.renew(memberName, metadata);
     // a process that starts later would count a killed one as alive, until it has observed the expiry itself
     const expired = leases.byIndex(BY_KIND, MEMBER).filter((lease) => expiry.isOver(lease));
-    await forAll(expired, ({ metadata: { name = "", resourceVersion } }) =>
-      client.delete(LEASE_NAMESPACE, name, { preconditions: { resourceVersion } }).catch(unless(isNotFound, isConflict)),
+    await forEachConcurrently(expired, ({ metadata: { name = "", resourceVersion } }) =>
+      client.delete(LEASE_NAMESPACE, name, { preconditions: { resourceVersion } }).catch(ignoreErrors(isNotFound, isConflict)),
     );
   };
 
@@ -114,11 +114,11 @@ export function shareByLeases({ informers, leases: client, random, identity, own
     }
     const members = leases.byIndex(BY_KIND, MEMBER).flatMap((lease) => (expiry.isOver(lease) ? [] : (lease.spec?.holderIdentity ?? [])));
     const { take, pass } = shareNodes(seen, [...new Set([identity, ...members])], identity);
-    await forAll(take, async (name) => {
+    await forEachConcurrently(take, async (name) => {
       const node = nodes.get("", name);
       if (node && !isStopping && (await held.take(name, ownedBy(node), random() * SPREAD_MS))) await own.add(name);
     });
-    await forAll(pass, async ({ node, to }) => {
+    await forEachConcurrently(pass, async ({ node, to }) => {
       // its pods end here before they begin there
       own.delete(node);
       await held.pass(node, to);
@@ -145,11 +145,11 @@ export function shareByLeases({ informers, leases: client, random, identity, own
       const names = held.names();
       for (const name of names) own.delete(name);
       try {
-        await client.delete(LEASE_NAMESPACE, memberName).catch(unless(isNotFound));
-        await forAll(names, (name) => held.pass(name, undefined));
+        await client.delete(LEASE_NAMESPACE, memberName).catch(ignoreErrors(isNotFound));
+        await forEachConcurrently(names, (name) => held.pass(name, undefined));
       } catch (error) {
         // not in an `error` field, which would keep the line out of the log during an outage
-        log.warn({ reason: messageOf(error) }, "cannot release the Leases: other processes take the nodes when they expire");
+        log.warn({ reason: errorMessage(error) }, "cannot release the Leases: other processes take the nodes when they expire");
       }
     },
   };

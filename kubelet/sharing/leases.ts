@@ -1,7 +1,7 @@
 /** The Leases of nodes, as one process writes them. Several processes may try at the same time, and one of them succeeds. */
 import type { Informer, ResourceClient } from "../../client/client.js";
 import type { Node } from "../../controllers/runtime/api.js";
-import { isAlreadyExists, isConflict, isNotFound, unless } from "../../controllers/runtime/errors.js";
+import { isAlreadyExists, isConflict, isNotFound, ignoreErrors } from "../../controllers/runtime/errors.js";
 import { microTimestamp } from "../../controllers/runtime/time.js";
 import { LEASE_NAMESPACE, LEASE_SECONDS, type NodeLease } from "../node/lease.js";
 
@@ -69,7 +69,7 @@ export class HeldLeases {
   async take(name: string, metadata: object, inMs?: number): Promise<boolean> {
     const { identity } = this.options;
     const lease = this.find(name);
-    const taken = await (lease ? this.write(lease, identity) : this.create(name, metadata)).catch(unless(isConflict, isAlreadyExists, isNotFound));
+    const taken = await (lease ? this.write(lease, identity) : this.create(name, metadata)).catch(ignoreErrors(isConflict, isAlreadyExists, isNotFound));
     if (taken) this.keep(name, taken, inMs);
     return taken !== undefined;
   }
@@ -101,7 +101,7 @@ export class HeldLeases {
   async pass(name: string, to: string | undefined): Promise<void> {
     const known = this.held.get(name);
     this.held.delete(name);
-    const passed = known && (await this.write(known.lease, to).catch(unless(isConflict, isNotFound)));
+    const passed = known && (await this.write(known.lease, to).catch(ignoreErrors(isConflict, isNotFound)));
     if (passed) this.given.set(name, passed);
   }
 

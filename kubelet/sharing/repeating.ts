@@ -1,5 +1,5 @@
-import { messageOf } from "../../controllers/runtime/errors.js";
-import type { Clock, Log, Timer } from "../../controllers/runtime/types.js";
+import { errorMessage } from "../../controllers/runtime/errors.js";
+import type { Clock, Logger, Timer } from "../../controllers/runtime/types.js";
 
 /** Work that is done now and again, never twice at a time. */
 export interface RepeatingWork {
@@ -10,12 +10,12 @@ export interface RepeatingWork {
 }
 
 /** `what`: the message for a failure, after which the work is tried again. */
-export function repeat(work: () => Promise<void>, ms: number, what: string, { clock, log }: { readonly clock: Clock; readonly log: Log }): RepeatingWork {
+export function repeat(work: () => Promise<void>, ms: number, what: string, { clock, log }: { readonly clock: Clock; readonly log: Logger }): RepeatingWork {
   let timer: Timer;
   let isStopped = false;
   const run = (): Promise<void> =>
     work()
-      .catch((error: unknown) => log.warn({ error: messageOf(error) }, what))
+      .catch((error: unknown) => log.warn({ error: errorMessage(error) }, what))
       .then(() => {
         if (!isStopped) timer = clock.setTimeout(again, ms, "periodic");
       });

@@ -6,9 +6,9 @@
 import type { Client } from "../../client/client.js";
 import type { Node, Pod } from "../../controllers/runtime/api.js";
 import { CLAIMS, CSI_DRIVERS, type CSIDriver, NODES, type PersistentVolume, type PersistentVolumeClaim, PODS, VOLUMES } from "../../controllers/runtime/api.js";
-import { attachableOf, isControllerAttached } from "../../controllers/runtime/attachables.js";
+import { getAttachableVolume, isControllerAttached } from "../../controllers/runtime/attachables.js";
 import { isNotFound } from "../../controllers/runtime/errors.js";
-import { createQueue } from "../../controllers/runtime/queue.js";
+import { createWorkQueue } from "../../controllers/runtime/queue.js";
 import type { ControllerContext, RunningController } from "../../controllers/runtime/types.js";
 import { isBack, isStopped } from "../node/status.js";
 
@@ -49,7 +49,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
     for (const name of options.claimsOf(pod)) {
       const claim = claims.get(pod.metadata.namespace ?? "", name);
       const volume = claim?.status?.phase === "Bound" && claim.spec?.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
-      const attachable = volume && attachableOf(volume, (driver) => drivers.get("", driver));
+      const attachable = volume && getAttachableVolume(volume, (driver) => drivers.get("", driver));
       if (attachable) found.set(volume.metadata.name ?? "", attachable.uniqueName);
     }
     return found;
@@ -59,7 +59,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
     ...new Set(pods.byIndex(BY_NODE, node).flatMap((pod) => (options.isUnmounted(pod) ? [] : [...attachables(pod).values()]))),
   ];
 
-  const queue = createQueue(ctx, {
+  const queue = createWorkQueue(ctx, {
     name: "kubelet attachments",
     workers: 64,
     reconcile: async (name) => {

@@ -5,9 +5,9 @@
 
 import type { Client } from "../../client/client.js";
 import { CLAIMS, keyOf, type PersistentVolume, type PersistentVolumeClaim, type Pod, VOLUMES } from "../../controllers/runtime/api.js";
-import { nodeResizeBegun, resizeFinished, resizeState } from "../../controllers/runtime/claimresize.js";
+import { markNodeResizeInProgress, markResizeFinished, resizeState } from "../../controllers/runtime/claimresize.js";
 import { isNotFound } from "../../controllers/runtime/errors.js";
-import { createQueue } from "../../controllers/runtime/queue.js";
+import { createWorkQueue } from "../../controllers/runtime/queue.js";
 import type { ControllerContext, ReconcileResult, EventRecorder } from "../../controllers/runtime/types.js";
 import { compareQuantity } from "../../apimachinery/quantity.js";
 import { atPace, type Pace } from "../pace.js";
@@ -79,7 +79,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     const since = begun.get(key);
     if (since === undefined) {
       begun.set(key, ctx.clock.now());
-      if (resizeState(claim) === "NodeResizePending") await write(nodeResizeBegun);
+      if (resizeState(claim) === "NodeResizePending") await write(markNodeResizeInProgress);
     }
     const left = (since ?? ctx.clock.now()) + atPace(GROWS, options.pace) - ctx.clock.now();
     if (left > 0) return { requeueAfterMs: left };
@@ -87,12 +87,12 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     const events = options.recorder(node);
     events.event({ apiVersion: "v1", kind: "Pod", ...pod }, "Normal", "FileSystemResizeSuccessful", text);
     events.event({ apiVersion: "v1", kind: "PersistentVolumeClaim", ...claim }, "Normal", "FileSystemResizeSuccessful", text);
-    await write((now) => resizeFinished(now, size));
+    await write((now) => markResizeFinished(now, size));
     begun.delete(key);
     return undefined;
   };
 
-  const queue = createQueue(ctx, {
+  const queue = createWorkQueue(ctx, {
     name: "kubelet volumes",
     workers: 64,
     reconcile: async (key) => {

@@ -14,7 +14,7 @@ import {
 } from "../../controllers/runtime/api.js";
 import { isPodTerminal } from "../../controllers/runtime/podutil.js";
 import type { ControllerContext, EventRecorder, RunningController } from "../../controllers/runtime/types.js";
-import { type Lookup, volumeFaults } from "../config.js";
+import { type Lookup, findVolumeFailures } from "../config.js";
 import { notMounted, type PodEvent } from "../events.js";
 import type { Pace } from "../pace.js";
 import { PerNode } from "../pernode.js";
@@ -22,8 +22,8 @@ import type { PodRuntime } from "../runtimemanager/runtime.js";
 import { runAttachments } from "./attachments.js";
 import { NodeDisk } from "./disk.js";
 import { runExpansion } from "./expansion.js";
-import { type SetUpFault, setUp, setUpFaults } from "./setup.js";
-import { claimOf, claimsOf, findUnmountableVolumes, usedVolumes, type VolumeFault } from "./volumes.js";
+import { type SetUpFailure, setUp, findSetUpFailures } from "./setup.js";
+import { claimOf, claimsOf, findUnmountableVolumes, usedVolumes, type VolumeFailure } from "./volumes.js";
 
 interface VolumeManagerOptions {
   readonly pace: Pace;
@@ -53,18 +53,18 @@ interface LackOfVolumes {
   /** PersistentVolumes that are not attached to the pod's node. */
   readonly unattached: readonly string[];
   /** Volumes whose ConfigMaps or Secrets do not exist. */
-  readonly faults: readonly VolumeFault[];
+  readonly faults: readonly VolumeFailure[];
 }
 
 export interface VolumeManager extends RunningController {
   /** Whether all claims of the pod are bound, attached and large enough, and fit their use. */
   areReady(pod: Pod): boolean;
   /** Volumes that the node cannot begin to mount. */
-  unprocessed(pod: Pod): readonly VolumeFault[];
+  unprocessed(pod: Pod): readonly VolumeFailure[];
   /** Volumes that are not attached to the node yet. */
   unattached(pod: Pod): readonly string[];
   /** Volumes that cannot be set up. */
-  faults(pod: Pod): readonly SetUpFault[];
+  faults(pod: Pod): readonly SetUpFailure[];
   setUp(pod: Pod): PodEvent[];
   lackOf(pod: Pod): LackOfVolumes;
   /** The pod has mounted or unmounted its volumes. */
@@ -95,8 +95,8 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     volume: (name: string) => volumes.get("", name),
     disk: disks.of(nodeName),
   });
-  const configFaults = (pod: Pod): VolumeFault[] => volumeFaults(pod, options.lookup(pod.metadata.namespace ?? ""));
-  const unprocessedOf = (pod: Pod): VolumeFault[] => findUnmountableVolumes(pod, storageOf(pod));
+  const findConfigFailures = (pod: Pod): VolumeFailure[] => findVolumeFailures(pod, options.lookup(pod.metadata.namespace ?? ""));
+  const unprocessedOf = (pod: Pod): VolumeFailure[] => findUnmountableVolumes(pod, storageOf(pod));
 
   const expansion = runExpansion(ctx, {
     pace,
@@ -132,8 +132,8 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
       return usedVolumes(pod).flatMap((v) => (names.includes(behind(claimOf(pod, v))) ? [v.name] : []));
     },
     faults: (pod) => [
-      ...configFaults(pod).map(({ volume, message }) => ({ volume, event: notMounted(volume, message) })),
-      ...setUpFaults(pod, {
+      ...findConfigFailures(pod).map(({ volume, message }) => ({ volume, event: notMounted(volume, message) })),
+      ...findSetUpFailures(pod, {
         ...storageOf(pod),
         labels: nodes.get("", pod.spec.nodeName ?? "")?.metadata.labels ?? {},
         driver: (name) => drivers.get("", name),
@@ -143,7 +143,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     lackOf: (pod) => ({
       unbound: claimsOf(pod).filter((name) => claims.get(pod.metadata.namespace ?? "", name)?.status?.phase !== "Bound"),
       unattached: find(pod.metadata.uid ?? "")?.mounted ? [] : attachments.missing(pod),
-      faults: configFaults(pod),
+      faults: findConfigFailures(pod),
     }),
     changed: attachments.changed,
     forgetNode: (name) => disks.forget(name),

@@ -3,14 +3,14 @@
  * pkg/volume/{hostpath,csi}.
  */
 import type { CSIDriver, PersistentVolume, Pod } from "../../controllers/runtime/api.js";
-import { csiVolumeOf } from "../../controllers/runtime/attachables.js";
+import { translateToCsi } from "../../controllers/runtime/attachables.js";
 import { nodeSelectorMatches } from "../../controllers/runtime/nodes.js";
 import type { CSIVolumeSource, Volume } from "../../kinds/schema/api/core.v1.js";
 import { notMounted, type PodEvent } from "../events.js";
 import type { NodeDisk } from "./disk.js";
 import { claimOf, findFallibleVolumes, type VolumeLookup } from "./volumes.js";
 
-export interface SetUpFault {
+export interface SetUpFailure {
   /** The volume's name in the pod. */
   readonly volume: string;
   readonly event: PodEvent;
@@ -28,7 +28,7 @@ const resolve = (pod: Pod, v: Volume, { claim, volume }: VolumeLookup): Persiste
   volume(claim(claimOf(pod, v) ?? "")?.spec?.volumeName ?? "");
 
 /** A registered CSIDriver counts as installed on every node. Source: csi_mounter.go SetUpAt, supportsVolumeLifecycleMode. */
-function inlineFault({ driver: name }: CSIVolumeSource, find: SetUpFacts["driver"]): string | undefined {
+function validateInlineVolume({ driver: name }: CSIVolumeSource, find: SetUpFacts["driver"]): string | undefined {
   const driver = find(name);
   if (!driver) return `kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: driver name ${name} not found in the list of registered CSI drivers`;
   const modes = driver.spec.volumeLifecycleModes ?? ["Persistent"];
@@ -40,8 +40,8 @@ function inlineFault({ driver: name }: CSIVolumeSource, find: SetUpFacts["driver
 const hostPathOf = (v: Volume, persistent: PersistentVolume | undefined): Volume["hostPath"] => v.hostPath ?? persistent?.spec.hostPath;
 
 /** In the order of the pod's volumes. */
-export function setUpFaults(pod: Pod, facts: SetUpFacts): SetUpFault[] {
-  return findFallibleVolumes(pod).flatMap((v): SetUpFault[] => {
+export function findSetUpFailures(pod: Pod, facts: SetUpFacts): SetUpFailure[] {
+  return findFallibleVolumes(pod).flatMap((v): SetUpFailure[] => {
     const persistent = resolve(pod, v, facts);
     const name = persistent?.metadata.name ?? v.name;
     const place = persistent?.spec.nodeAffinity?.required;
@@ -51,7 +51,7 @@ export function setUpFaults(pod: Pod, facts: SetUpFacts): SetUpFault[] {
       return [{ volume: v.name, event: { type: "Warning", reason: "FailedMount", message } }];
     }
     const path = hostPathOf(v, persistent);
-    const fault = path ? facts.disk.setUp(path) : v.csi && inlineFault(v.csi, facts.driver);
+    const fault = path ? facts.disk.setUp(path) : v.csi && validateInlineVolume(v.csi, facts.driver);
     return fault === undefined ? [] : [{ volume: v.name, event: notMounted(name, fault) }];
   });
 }
@@ -64,7 +64,7 @@ export function setUp(pod: Pod, facts: Omit<SetUpFacts, "labels" | "driver">): P
     const persistent = resolve(pod, v, facts);
     const path = hostPathOf(v, persistent);
     if (path) facts.disk.use(path);
-    if (persistent?.spec.volumeMode !== "Block" || !csiVolumeOf(persistent)) return [];
+    if (persistent?.spec.volumeMode !== "Block" || !translateToCsi(persistent)) return [];
     const name = persistent.metadata.name;
     const paths = [
       `globalMapPath "${KUBELET}/plugins/kubernetes.io/csi/volumeDevices/${name}/dev"`,

@@ -64,7 +64,7 @@ export interface VolumeLookup {
   volume(name: string): PersistentVolume | undefined;
 }
 
-export interface VolumeFault {
+export interface VolumeFailure {
   /** The volume's name in the pod. */
   readonly volume: string;
   readonly message: string;
@@ -73,7 +73,7 @@ export interface VolumeFault {
 const PROTECTION = "kubernetes.io/pvc-protection";
 
 /** Why a claim has no volume. Source: getPVCExtractPV. */
-function claimFault(name: string, claim: PersistentVolumeClaim | undefined): string | undefined {
+function validateClaim(name: string, claim: PersistentVolumeClaim | undefined): string | undefined {
   if (!claim) return `failed to fetch PVC from API server: persistentvolumeclaims "${name}" not found`;
   const { deletionTimestamp, finalizers = [] } = claim.metadata;
   if (deletionTimestamp && !finalizers.includes(PROTECTION)) return "PVC is being deleted";
@@ -82,7 +82,7 @@ function claimFault(name: string, claim: PersistentVolumeClaim | undefined): str
 }
 
 /** Why a claim's volume is not bound to the claim. Source: getPVSpec. */
-function bindingFault(name: string, volume: PersistentVolume | undefined, claimUID: string | undefined): string | undefined {
+function validateBinding(name: string, volume: PersistentVolume | undefined, claimUID: string | undefined): string | undefined {
   if (!volume) return `failed to fetch PV ${name} from API server: persistentvolumes "${name}" not found`;
   const { claimRef } = volume.spec;
   if (!claimRef) return `found PV object ${name} but it has a nil pv.Spec.ClaimRef indicating it is not yet bound to the claim`;
@@ -90,18 +90,18 @@ function bindingFault(name: string, volume: PersistentVolume | undefined, claimU
 }
 
 /** Why a node cannot begin to mount a volume; undefined when it can. Source: createVolumeSpec. */
-function faultOf(pod: Pod, v: core.Volume, { mounts, devices }: VolumeUses, lookup: VolumeLookup): string | undefined {
+function validateVolume(pod: Pod, v: core.Volume, { mounts, devices }: VolumeUses, lookup: VolumeLookup): string | undefined {
   const name = claimOf(pod, v);
   if (name === undefined) return undefined;
   const { namespace, name: podName, uid } = pod.metadata;
   const claim = lookup.claim(name);
-  const unbound = claimFault(name, claim);
+  const unbound = validateClaim(name, claim);
   if (!claim || unbound !== undefined) return `error processing PVC ${namespace}/${name}: ${unbound}`;
   if (v.ephemeral && !claim.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === uid))
     return `PVC ${namespace}/${name} was not created for pod ${namespace}/${podName} (pod is not owner)`;
   const volumeName = claim.spec?.volumeName ?? "";
   const volume = lookup.volume(volumeName);
-  const unmatched = bindingFault(volumeName, volume, claim.metadata.uid);
+  const unmatched = validateBinding(volumeName, volume, claim.metadata.uid);
   if (unmatched !== undefined) return `error processing PVC ${namespace}/${name}: ${unmatched}`;
   const mode = volume?.spec.volumeMode ?? "Filesystem";
   if (mounts.has(v.name) && mode !== "Filesystem") return `volume ${v.name} has volumeMode ${mode}, but is specified in volumeMounts`;
@@ -110,11 +110,11 @@ function faultOf(pod: Pod, v: core.Volume, { mounts, devices }: VolumeUses, look
 }
 
 /** In the order of the pod's volumes. */
-export function findUnmountableVolumes(pod: Pod, lookup: VolumeLookup): VolumeFault[] {
+export function findUnmountableVolumes(pod: Pod, lookup: VolumeLookup): VolumeFailure[] {
   if (claimsOf(pod).length === 0) return [];
   const uses = usesOf(pod);
   return usedVolumes(pod).flatMap((v) => {
-    const message = faultOf(pod, v, uses, lookup);
+    const message = validateVolume(pod, v, uses, lookup);
     return message === undefined ? [] : [{ volume: v.name, message }];
   });
 }
@@ -125,7 +125,7 @@ const listed = (names: Iterable<string>): string => `[${[...new Set(names)].sort
  * The kubelet's event for volumes that it cannot begin to mount. `unmounted` and `unattached`: other volumes that are not ready yet. Sources:
  * volume_manager.go WaitForAttachAndMount, kubelet.go SyncPod.
  */
-export function createFailedMountEvent(faults: readonly VolumeFault[], unmounted: readonly string[], unattached: readonly string[]): PodEvent {
+export function createFailedMountEvent(faults: readonly VolumeFailure[], unmounted: readonly string[], unattached: readonly string[]): PodEvent {
   const failed = faults.map((f) => f.volume);
   const why = [...new Set(faults.map((f) => f.message))].sort().join("; ");
   const lists = `unmounted volumes=${listed([...failed, ...unmounted, ...unattached])}, unattached volumes=${listed(unattached)}, failed to process volumes=${listed(failed)}`;

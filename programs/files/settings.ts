@@ -51,7 +51,7 @@ interface KernelSettings {
 /** The settings whose names begin with `before`. */
 export function settingsFolder(kernel: KernelSettings, before = ""): FolderNode {
   const { hostname, settings = new Map<string, string>(), isPrivileged } = kernel;
-  const textOf = (name: string): string => {
+  const readSetting = (name: string): string => {
     if (name === "kernel.random.uuid") return crypto.randomUUID();
     return settings.get(name) ?? (name === "kernel.hostname" ? hostname : SETTINGS[name]);
   };
@@ -63,7 +63,7 @@ export function settingsFolder(kernel: KernelSettings, before = ""): FolderNode 
           const [first, ...more] = name.slice(before.length).split(".");
           if (more.length > 0) return [first, settingsFolder(kernel, `${before}${first}.`)];
           const change = isPrivileged ? (text: string) => void settings.set(name, text.trim().replace(/\s+/g, "\t")) : undefined;
-          return [first, madeFile(() => `${textOf(name)}\n`, { mode: 0o644, change })];
+          return [first, madeFile(() => `${readSetting(name)}\n`, { mode: 0o644, change })];
         }),
     );
     return entries;

@@ -69,7 +69,7 @@ function lookUp({ files }: Process, { root, identity }: Listener, path: string, 
 }
 
 /** Writes down the process number. Returns why that failed. Source: server/log.c ap_log_pid. */
-function pidFault(process: Process): readonly string[] | undefined {
+function writePidFile(process: Process): readonly string[] | undefined {
   try {
     process.files.write(PID_FILE, `${process.pid}\n`);
     return undefined;
@@ -128,7 +128,7 @@ const httpd =
     try {
       for (const one of listeners) if (!open(one)) return await finish(process.stderr, portTaken(one.port, isAlpine), 1);
       const next = waitForSignals(process, "TERM", "INT", "WINCH");
-      const fault = pidFault(process);
+      const fault = writePidFile(process);
       if (fault) {
         for (const text of fault) await say("core", text, "error");
         return 1;

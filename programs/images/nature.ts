@@ -1,5 +1,5 @@
 /** Decides from image and command alone whether a container must run before a client looks into it. */
-import type { Nature } from "../container.js";
+import type { ProgramActivity } from "../container.js";
 import type { LayerEntry, FolderEntry } from "../files/layer.js";
 import { isBuiltin } from "../shell/language/builtins/index.js";
 import { type Image, wordsOf } from "./image.js";
@@ -77,7 +77,7 @@ interface ScriptPlace {
   readonly read: ScriptLookup;
 }
 
-function natureOfScript(text: string, isBash: boolean, place: ScriptPlace, depth = 0): Nature {
+function classifyScript(text: string, isBash: boolean, place: ScriptPlace, depth = 0): ProgramActivity {
   const script = text.length > LONGEST ? undefined : readScript(text, isBash);
   if (!script) return "acts";
   const { commands, functions, written, hasLoops, isBusy } = script;
@@ -85,16 +85,16 @@ function natureOfScript(text: string, isBash: boolean, place: ScriptPlace, depth
   const isKnown = (name: string, i: number): boolean =>
     name === "$" || place.has(commands[i][0]) || isBuiltin(name) || functions.has(name) || written.has(commands[i][0]);
   const others = commands.filter((_, i) => !isKnown(names[i], i));
-  if (!others.every(([path]) => natureOfFile(path, place, depth) === "acts")) return "none";
+  if (!others.every(([path]) => classifyFile(path, place, depth) === "acts")) return "none";
   if (isBusy || others.length > 0 || commands.some(([name, handler = ""]) => name === "trap" && !WITHOUT_EFFECT.test(handler))) return "acts";
   if (hasLoops) return names.every((name) => SILENT.has(name)) && names.includes("sleep") ? "waits" : "acts";
   return names.every((name) => SILENT.has(name) || WRITING.has(name)) && isLong(commands.at(-1) ?? []) ? "waits" : "acts";
 }
 
 /** The nature of a command that the image does not have: it may be a script in a volume. */
-function natureOfFile(path: string, place: ScriptPlace, depth = 0): Nature {
+function classifyFile(path: string, place: ScriptPlace, depth = 0): ProgramActivity {
   const text = path.startsWith("/") && depth < DEEPEST ? place.read(path) : undefined;
-  return text === undefined || natureOfScript(text, /^#!.*\bbash\b/.test(text), place, depth + 1) === "none" ? "none" : "acts";
+  return text === undefined || classifyScript(text, /^#!.*\bbash\b/.test(text), place, depth + 1) === "none" ? "none" : "acts";
 }
 
 /** The answer of `Containers.natureOf`. */
@@ -104,7 +104,7 @@ export function readNature(
   args: readonly string[] | undefined,
   read: ScriptLookup = () => undefined,
   foreign: readonly string[] = [],
-): Nature {
+): ProgramActivity {
   const words = wordsOf(image, command, args);
   const name = base(words[0] ?? "");
   const { known: programs, lacking: others } = programsIn(image.layer);
@@ -121,7 +121,7 @@ export function readNature(
   if (isServer(name) || (isServer(words[1]) && programs.has(name) && !SHELLS.has(name))) return isAsked || image.isBusy?.(words) ? "acts" : "waits";
   if (isLong(words)) return "waits";
   const flag = SHELLS.has(name) ? words.findIndex((word) => /^-[a-z]*c$/.test(word)) : -1;
-  if (flag > 0) return natureOfScript(words[flag + 1] ?? "", name === "bash", place);
+  if (flag > 0) return classifyScript(words[flag + 1] ?? "", name === "bash", place);
   const [path = ""] = words;
-  return has(path) || image.knows?.(words) ? "acts" : natureOfFile(path, place);
+  return has(path) || image.knows?.(words) ? "acts" : classifyFile(path, place);
 }

@@ -44,7 +44,7 @@ const TEXTS: Partial<Readonly<Record<Signal, string>>> = {
   TERM: "Terminated",
 };
 /** Undefined for signals that a shell does not report. */
-export const textOf = (signal: Signal): string | undefined => TEXTS[signal];
+export const describeSignal = (signal: Signal): string | undefined => TEXTS[signal];
 
 /** Signals that do not end a process without a handler. */
 export const HARMLESS: ReadonlySet<Signal> = new Set(["CHLD", "CONT", "STOP", "TSTP", "TTIN", "TTOU", "URG", "WINCH"]);

@@ -2,12 +2,12 @@ import { Readable } from "node:stream";
 import type { Process } from "../program.js";
 import { dialHost } from "../shell/system/connection.js";
 import { ask } from "../shell/system/http.js";
-import type { ProgramPod } from "./types.js";
+import type { ProgramContext } from "./types.js";
 
 /** For these statuses, `Response` allows no body. */
 const EMPTY = new Set([101, 204, 205, 304]);
 
-export const podOf = (process: Process, signal: AbortSignal): ProgramPod => ({
+export const podOf = (process: Process, signal: AbortSignal): ProgramContext => ({
   process,
   signal,
   connect: async (host, port) => (await dialHost(process, host, port)).stream,

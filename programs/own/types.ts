@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import type { Process } from "../program.js";
 
 /** The cluster's network for a program, besides `process.machine.network`. */
-export interface ProgramPod {
+export interface ProgramContext {
   readonly process: Process;
   /** Aborted when the container ends. The program must then stop all work outside of `process`, such as its own timers. */
   readonly signal: AbortSignal;
@@ -18,13 +18,13 @@ export interface ProgramPod {
  * program, unless it has a handler from `process.on`.
  */
 // biome-ignore lint/suspicious/noConfusingVoidType: a function that returns nothing is one of these
-export type PodProgram = (process: Process, pod: ProgramPod) => number | void | Promise<number | void>;
+export type PodProgram = (process: Process, pod: ProgramContext) => number | void | Promise<number | void>;
 
 /** A program that answers HTTP. An error in `fetch` gives a 500, with its stack trace in the container's log. */
 export interface WebProgram {
   /** When absent, all ports of the pod without another listener. */
   readonly port?: number;
-  fetch(request: Request, pod: ProgramPod): Response | Promise<Response>;
+  fetch(request: Request, pod: ProgramContext): Response | Promise<Response>;
 }
 
 /** By the names of images. The end of a name is enough: `shop` also matches `example.com/shop:2`. */

@@ -8,14 +8,14 @@ import type { UserInfo } from "../pipeline/types.js";
 import { ProxyDialError, type ProxyTransport } from "../proxy/exchange.js";
 import { canonical, escapedKey, type ProxyHeaders } from "../proxy/headers.js";
 import { dial } from "../webhooks/connections.js";
-import { findServices, type ServiceRouting, resolveService } from "../webhooks/services.js";
-import { type ClientIdentity, Trusts } from "../webhooks/trust.js";
+import { createServiceResolver, type ServiceRouting, resolveService } from "../webhooks/services.js";
+import { type ClientIdentity, TrustCache } from "../webhooks/trust.js";
 
 export type { ClientIdentity as Identity } from "../webhooks/trust.js";
 export type BackendResolver = (spec: APIServiceSpec, user: UserInfo) => ProxyTransport;
 
 /** Sets the headers with the user's name and groups. The client's own headers of these names are removed before. Source: transport SetAuthProxyHeaders. */
-function introduce(headers: ProxyHeaders, { name = "", uid, groups, extra = {} }: UserInfo): void {
+function setAuthProxyHeaders(headers: ProxyHeaders, { name = "", uid, groups, extra = {} }: UserInfo): void {
   headers.set("X-Remote-User", [name]);
   if (uid) headers.set("X-Remote-Uid", [uid]);
   if (groups.length > 0) headers.set("X-Remote-Group", [...groups]);
@@ -26,9 +26,9 @@ function introduce(headers: ProxyHeaders, { name = "", uid, groups, extra = {} }
  * `identity`: the client certificate that shows that the API server may act for its users. The result throws errors with upstream's texts where a service has
  * no endpoint, and UnusableAddress where its caBundle is invalid.
  */
-export function backendsOf(store: StoreView, reach: ServiceRouting | undefined, identity?: () => ClientIdentity | undefined): BackendResolver {
-  const find = findServices(store, reach);
-  const trusts = new Trusts(identity);
+export function createBackendResolver(store: StoreView, routing: ServiceRouting | undefined, identity?: () => ClientIdentity | undefined): BackendResolver {
+  const find = createServiceResolver(store, routing);
+  const trusts = new TrustCache(identity);
   return ({ service, caBundle, insecureSkipTLSVerify }, user) => {
     const { namespace = "", name = "", port = 443 } = service ?? {};
     const trust = trusts.of(caBundle, insecureSkipTLSVerify);
@@ -46,9 +46,9 @@ export function backendsOf(store: StoreView, reach: ServiceRouting | undefined, 
           throw new ProxyDialError((error as Error).message);
         }
       },
-      dress(headers) {
+      addHeaders(headers) {
         headers.set("Host", [at]);
-        introduce(headers, user);
+        setAuthProxyHeaders(headers, user);
       },
     };
   };

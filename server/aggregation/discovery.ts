@@ -17,7 +17,7 @@ interface AggregatedResource extends Subresource {
 }
 
 /** A version in discovery. */
-export interface Discovered {
+export interface DiscoveredVersion {
   readonly version: string;
   readonly resources?: readonly object[];
 }
@@ -69,8 +69,8 @@ function toAggregatedDiscovery(listed: readonly ListedResource[]): readonly obje
 }
 
 /** Throws when the server does not answer, or when its answer cannot be read. */
-export async function discover(wayTo: () => ProxyTransport, group: string, version: string): Promise<Discovered> {
-  const way = wayTo();
+export async function discover(getTransport: () => ProxyTransport, group: string, version: string): Promise<DiscoveredVersion> {
+  const way = getTransport();
   const all = await get(way, "/apis", ACCEPT);
   if (all.status === 200 && all.type.includes(LIST)) {
     const { items = [] } = JSON.parse(all.body.toString()) as { readonly items?: readonly AggregatedGroup[] };

@@ -3,7 +3,7 @@ import type { ProxyTransport } from "../proxy/exchange.js";
 import { get } from "./request.js";
 
 /** The documents of one server. */
-export interface Described {
+export interface AggregatedOpenApi {
   readonly group: string;
   readonly version: string;
   /** The URLs of the OpenAPI 3 documents, by names such as `apis/example.com/v1`. */
@@ -13,10 +13,10 @@ export interface Described {
 }
 
 /** Empty for a server that has no such documents or does not answer. */
-export async function describe(wayTo: () => ProxyTransport, group: string, version: string): Promise<Described> {
+export async function downloadOpenApi(getTransport: () => ProxyTransport, group: string, version: string): Promise<AggregatedOpenApi> {
   const read = async (path: string): Promise<Record<string, unknown> | undefined> => {
     try {
-      const { status, body } = await get(wayTo(), path, "application/json");
+      const { status, body } = await get(getTransport(), path, "application/json");
       return status === 200 ? (JSON.parse(body.toString()) as Record<string, unknown>) : undefined;
     } catch {
       return undefined;

@@ -3,12 +3,12 @@
  * pkg/controller/namespace/deletion/namespaced_resources_deleter.go deleteAllContentForGroupVersionResource.
  */
 import type { ProxyTransport } from "../proxy/exchange.js";
-import { refusalText } from "../webhooks/status.js";
-import type { Discovered } from "./discovery.js";
+import { responseErrorText } from "../webhooks/status.js";
+import type { DiscoveredVersion } from "./discovery.js";
 import { type AggregatedResponse, send } from "./request.js";
 
 /** The objects that are left in a namespace. Resources are named as in `flunders.wardle.example.com`. */
-export interface Left {
+export interface RemainingContent {
   readonly remaining: ReadonlyMap<string, number>;
   readonly errors: readonly string[];
 }
@@ -19,13 +19,13 @@ interface DeletableResource {
   readonly verbs?: readonly string[];
 }
 
-const good = ({ status, type, body }: AggregatedResponse): Buffer => {
-  if (status >= 300) throw new Error(refusalText(status, type, body.toString()));
+const bodyOrThrow = ({ status, type, body }: AggregatedResponse): Buffer => {
+  if (status >= 300) throw new Error(responseErrorText(status, type, body.toString()));
   return body;
 };
 
 /** Only resources that can be deleted and listed count. */
-export async function deleteNamespaceContent(way: ProxyTransport, group: string, { version, resources = [] }: Discovered, namespace: string): Promise<Left> {
+export async function deleteNamespaceContent(transport: ProxyTransport, group: string, { version, resources = [] }: DiscoveredVersion, namespace: string): Promise<RemainingContent> {
   const remaining = new Map<string, number>();
   const errors: string[] = [];
   const isOurs = ({ scope, verbs = [] }: DeletableResource): boolean =>
@@ -34,8 +34,8 @@ export async function deleteNamespaceContent(way: ProxyTransport, group: string,
     (resources as readonly DeletableResource[]).filter(isOurs).map(async ({ resource = "" }) => {
       const path = `/apis/${group}/${version}/namespaces/${namespace}/${resource}`;
       try {
-        good(await send(way, "DELETE", path, "application/json"));
-        const { items } = JSON.parse(good(await send(way, "GET", path, "application/json")).toString()) as { readonly items?: readonly object[] };
+        bodyOrThrow(await send(transport, "DELETE", path, "application/json"));
+        const { items } = JSON.parse(bodyOrThrow(await send(transport, "GET", path, "application/json")).toString()) as { readonly items?: readonly object[] };
         if (items?.length) remaining.set(`${resource}.${group}`, items.length);
       } catch (error) {
         errors.push((error as Error).message);

@@ -7,27 +7,27 @@ import type { APIServiceSpec, APIServiceStatus } from "../../kinds/schema/api/ap
 import { escapePath } from "../../apimachinery/url.js";
 import type { StoreView } from "../../storage/store.js";
 import { ApiError } from "../errors.js";
-import { answerPlainly } from "../http/plain.js";
-import { connectionOf } from "../http/upgrade.js";
-import { objectOf } from "../pipeline/objects.js";
+import { sendPlainText } from "../http/plain.js";
+import { getUpgradeConnection } from "../http/upgrade.js";
+import { decodeEntry } from "../pipeline/objects.js";
 import type { UserInfo } from "../pipeline/types.js";
 import type { ProxyTransport } from "../proxy/exchange.js";
 import { forward } from "../proxy/forward.js";
 import { upgrade } from "../proxy/upgrade.js";
-import { UnusableAddress } from "../webhooks/errors.js";
-import { programBehind, type ServiceRouting, resolveService } from "../webhooks/services.js";
-import { type BackendResolver, backendsOf, type Identity } from "./backends.js";
-import { type Discovered, discover } from "./discovery.js";
-import { type Described, describe } from "./documents.js";
-import { deleteNamespaceContent, type Left } from "./emptying.js";
-import { refusalText } from "../webhooks/status.js";
+import { WebhookConfigError } from "../webhooks/errors.js";
+import { findServiceProgram, type ServiceRouting, resolveService } from "../webhooks/services.js";
+import { type BackendResolver, createBackendResolver, type Identity } from "./backends.js";
+import { type DiscoveredVersion, discover } from "./discovery.js";
+import { type AggregatedOpenApi, downloadOpenApi } from "./documents.js";
+import { deleteNamespaceContent, type RemainingContent } from "./emptying.js";
+import { responseErrorText } from "../webhooks/status.js";
 import { type AggregatedResponse, get } from "./request.js";
 
-export type { Discovered } from "./discovery.js";
-export type { Described } from "./documents.js";
+export type { DiscoveredVersion } from "./discovery.js";
+export type { AggregatedOpenApi } from "./documents.js";
 
 /** The user name of the API server's own requests. */
-const SELF: UserInfo = { name: "system:kube-aggregator", groups: ["system:masters"] };
+const AGGREGATOR_USER: UserInfo = { name: "system:kube-aggregator", groups: ["system:masters"] };
 const controllerUser = (name: string): UserInfo => ({
   name: `system:serviceaccount:kube-system:${name}`,
   groups: ["system:serviceaccounts", "system:serviceaccounts:kube-system", "system:authenticated"],
@@ -45,7 +45,7 @@ interface AggregatorOptions {
   readonly own?: string;
 }
 
-const nothing = (status: number): AggregatedResponse => ({ status, type: "text/plain", body: Buffer.alloc(0) });
+const emptyResponse = (status: number): AggregatedResponse => ({ status, type: "text/plain", body: Buffer.alloc(0) });
 
 /** Source: apiserver pkg/util/proxy aggregatedDiscoveryTimeout. */
 const DISCOVERY_MS = 5000;
@@ -71,18 +71,18 @@ function encodedQuery(url: string): string {
 export class Aggregator {
   private readonly backends: BackendResolver;
   /** By the name of the APIService. */
-  private readonly known = new Map<string, Promise<Discovered | undefined>>();
+  private readonly known = new Map<string, Promise<DiscoveredVersion | undefined>>();
 
-  private readonly documents = new Map<string, Promise<Described>>();
+  private readonly documents = new Map<string, Promise<AggregatedOpenApi>>();
 
   constructor(private readonly options: AggregatorOptions) {
-    this.backends = backendsOf(options.store, options.reach, options.identity);
+    this.backends = createBackendResolver(options.store, options.reach, options.identity);
   }
 
   private find(group: string, version: string): { readonly spec: APIServiceSpec; readonly available: boolean } | undefined {
     const entry = this.options.store.get(storageKey(apiService, "", `${version}.${group}`));
     if (!entry) return undefined;
-    const { spec, status = {} } = objectOf(entry, apiService);
+    const { spec, status = {} } = decodeEntry(entry, apiService);
     return spec?.service ? { spec: spec as APIServiceSpec, available: isAvailable(status) } : undefined;
   }
 
@@ -95,24 +95,24 @@ export class Aggregator {
   async serve(group: string, version: string, { user, ...call }: AggregatedRequest): Promise<void> {
     const { request, reply } = call;
     const found = this.find(group, version);
-    if (!found?.available) return answerPlainly(reply, 503, "service unavailable");
+    if (!found?.available) return sendPlainText(reply, 503, "service unavailable");
     let way: ProxyTransport;
     try {
       way = this.backends(found.spec, user);
     } catch (error) {
-      return error instanceof UnusableAddress ? answerPlainly(reply, 500, error.message) : answerPlainly(reply, 503, "service unavailable");
+      return error instanceof WebhookConfigError ? sendPlainText(reply, 500, error.message) : sendPlainText(reply, 503, "service unavailable");
     }
     const [pathname = ""] = request.url.split("?", 1);
     const path = escapePath(decodeURIComponent(pathname));
     const query = encodedQuery(request.url);
-    const connection = connectionOf(request.raw);
+    const connection = getUpgradeConnection(request.raw);
     // every client asks for the resources of a version before anything else
     if (pathname.split("/").filter(Boolean).length === 3) way = { ...way, limitMs: DISCOVERY_MS };
     try {
       await (connection ? upgrade(call, way, connection, path + query) : forward(call, way, { path, query, prefix: "" }));
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      await answerPlainly(reply, 503, error.message);
+      await sendPlainText(reply, 503, error.message);
     }
   }
 
@@ -123,7 +123,7 @@ export class Aggregator {
     const { store, reach } = this.options;
     try {
       const { isExternal, annotations } = resolveService(store, namespace, name, port);
-      return isExternal || programBehind(reach?.programs, namespace, name, port, annotations) !== undefined;
+      return isExternal || findServiceProgram(reach?.programs, namespace, name, port, annotations) !== undefined;
     } catch {
       return false;
     }
@@ -137,7 +137,7 @@ export class Aggregator {
     let fault: string | undefined;
     for (let attempt = 0, began = performance.now(); attempt < ATTEMPTS && performance.now() - began < 5000; attempt++) {
       try {
-        const way = this.backends({ ...rest, group, version }, SELF);
+        const way = this.backends({ ...rest, group, version }, AGGREGATOR_USER);
         const url = `https://${way.host}${path}`;
         fault = await get(way, path).then(
           ({ status }) => (status >= 200 && status < 300 ? undefined : `failing or missing response from ${url}: bad status from ${url}: ${status}`),
@@ -158,26 +158,26 @@ export class Aggregator {
   /** The available aggregated APIs, in the order of their APIServices. */
   private available(): readonly (APIServiceSpec & { readonly group: string; readonly version: string })[] {
     return this.options.store.list(storagePrefix(apiService)).entries.flatMap((entry) => {
-      const { metadata, spec, status = {} } = objectOf(entry, apiService);
+      const { metadata, spec, status = {} } = decodeEntry(entry, apiService);
       const { group = "", version = "", ...rest } = spec as APIServiceSpec;
       return rest.service && metadata.name !== this.options.own && isAvailable(status) ? [{ ...rest, group, version }] : [];
     });
   }
 
   /** The OpenAPI documents of the available servers. The promises stay the same until a server is checked again. */
-  described(): readonly Promise<Described>[] {
+  described(): readonly Promise<AggregatedOpenApi>[] {
     return this.available().map((spec) => {
       const name = `${spec.version}.${spec.group}`;
-      const known = this.documents.get(name) ?? describe(() => this.backends(spec, SELF), spec.group, spec.version);
+      const known = this.documents.get(name) ?? downloadOpenApi(() => this.backends(spec, AGGREGATOR_USER), spec.group, spec.version);
       this.documents.set(name, known);
       return known;
     });
   }
 
   /** Deletes the objects of aggregated APIs in a namespace. Returns those that are left. */
-  async empty(namespace: string): Promise<Left> {
+  async empty(namespace: string): Promise<RemainingContent> {
     const all = await Promise.all(
-      this.available().map(async (spec): Promise<Left> => {
+      this.available().map(async (spec): Promise<RemainingContent> => {
         const known = await this.discovered(spec.group, spec.version);
         return known ? deleteNamespaceContent(this.backends(spec, NAMESPACE_CONTROLLER), spec.group, known, namespace) : { remaining: new Map(), errors: [] };
       }),
@@ -190,28 +190,28 @@ export class Aggregator {
     const found = this.find(group, version);
     const target = `${escapePath(`/apis/${group}/${version}/${path}`)}${encodedQuery(`?${new URLSearchParams(query)}`)}`;
     const answer = async (): Promise<AggregatedResponse> => {
-      if (!found) return nothing(404);
+      if (!found) return emptyResponse(404);
       try {
-        return found.available ? await get(this.backends(found.spec, AUTOSCALER), target, "application/json") : nothing(503);
+        return found.available ? await get(this.backends(found.spec, AUTOSCALER), target, "application/json") : emptyResponse(503);
       } catch {
         // the API server gives its clients the same status
-        return nothing(503);
+        return emptyResponse(503);
       }
     };
     const { status, type, body } = await answer();
     const text = body.toString();
-    if (status < 200 || status > 206) throw new Error(refusalText(status, type, text, `get ${about}`));
+    if (status < 200 || status > 206) throw new Error(responseErrorText(status, type, text, `get ${about}`));
     return text;
   }
 
   /** The resources of a server, possibly as of its last check; undefined when it does not answer. */
-  discovered(group: string, version: string, isThere = false): Promise<Discovered | undefined> {
+  discovered(group: string, version: string, isThere = false): Promise<DiscoveredVersion | undefined> {
     const name = `${version}.${group}`;
     const found = this.find(group, version);
     if (!found?.available && !isThere) return Promise.resolve(undefined);
     let known = this.known.get(name);
     if (!known && found) {
-      known = discover(() => this.backends(found.spec, SELF), group, version).catch(() => undefined);
+      known = discover(() => this.backends(found.spec, AGGREGATOR_USER), group, version).catch(() => undefined);
       this.known.set(name, known);
     }
     return known ?? Promise.resolve(undefined);

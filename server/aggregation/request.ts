@@ -1,8 +1,8 @@
 /** Requests that the API server itself sends to the servers behind aggregated APIs. */
 import type { IncomingMessage } from "node:http";
 import { gunzipSync } from "node:zlib";
-import { answerError } from "../proxy/errors.js";
-import { ask, ProxyDialError, type ProxyTransport } from "../proxy/exchange.js";
+import { responseError } from "../proxy/errors.js";
+import { sendProxyRequest, ProxyDialError, type ProxyTransport } from "../proxy/exchange.js";
 import type { ProxyHeaders } from "../proxy/headers.js";
 
 export interface AggregatedResponse {
@@ -12,39 +12,39 @@ export interface AggregatedResponse {
 }
 
 /** Source: the Timeout of the clients in kube-aggregator pkg/controllers/status/remote and pkg/apiserver/handler_discovery.go. */
-const LIMIT_MS = 5000;
+const TIMEOUT_MS = 5000;
 /** The OpenAPI documents of large servers have several megabytes. */
-const MOST_BYTES = 64 * 1024 * 1024;
+const MAX_BYTES = 64 * 1024 * 1024;
 
 async function read(answer: IncomingMessage): Promise<Buffer> {
   const parts: Buffer[] = [];
   let size = 0;
   for await (const part of answer as AsyncIterable<Buffer>) {
     size += part.length;
-    if (size > MOST_BYTES) throw new Error(`more than ${MOST_BYTES} bytes`);
+    if (size > MAX_BYTES) throw new Error(`more than ${MAX_BYTES} bytes`);
     parts.push(part);
   }
   const bytes = Buffer.concat(parts);
-  return answer.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: MOST_BYTES }) : bytes;
+  return answer.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: MAX_BYTES }) : bytes;
 }
 
 /** Throws errors with Go's text. */
-export async function send(way: ProxyTransport, method: "GET" | "DELETE", target: string, accept?: string): Promise<AggregatedResponse> {
+export async function send(transport: ProxyTransport, method: "GET" | "DELETE", target: string, accept?: string): Promise<AggregatedResponse> {
   let end = (): void => {};
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
       reject(new Error("context deadline exceeded (Client.Timeout exceeded while awaiting headers)"));
       end();
-    }, LIMIT_MS);
+    }, TIMEOUT_MS);
   });
   const asked = async (): Promise<AggregatedResponse> => {
-    const connection = await way.connect();
+    const connection = await transport.connect();
     end = () => connection.destroy();
     const headers: ProxyHeaders = new Map([["User-Agent", ["Go-http-client/1.1"]]]);
     if (accept) headers.set("Accept", [accept]);
-    way.dress?.(headers);
-    const { request, answer } = ask(connection, { method, target, headers, isPacked: true });
+    transport.addHeaders?.(headers);
+    const { request, answer } = sendProxyRequest(connection, { method, target, headers, isPacked: true });
     request.end();
     const response = (await answer) as IncomingMessage;
     return { status: response.statusCode ?? 0, type: response.headers["content-type"] ?? "", body: await read(response) };
@@ -52,11 +52,11 @@ export async function send(way: ProxyTransport, method: "GET" | "DELETE", target
   try {
     return await Promise.race([asked(), late]);
   } catch (error) {
-    throw error instanceof ProxyDialError ? error : new Error(answerError(error as Error));
+    throw error instanceof ProxyDialError ? error : new Error(responseError(error as Error));
   } finally {
     clearTimeout(timer);
     end();
   }
 }
 
-export const get = (way: ProxyTransport, target: string, accept?: string): Promise<AggregatedResponse> => send(way, "GET", target, accept);
+export const get = (transport: ProxyTransport, target: string, accept?: string): Promise<AggregatedResponse> => send(transport, "GET", target, accept);

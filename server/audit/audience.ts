@@ -1,34 +1,34 @@
 import { LEVELS, type AuditLevel } from "./policy.js";
-import { type AuditRequest, Recording, type Trail } from "./recording.js";
+import { type AuditRequest, AuditRecorder, type AuditSink } from "./recording.js";
 
 /** The functions with which a request reports to the audit log. */
-export type RequestAudit = Pick<Recording, "by" | "as" | "authorized" | "annotate" | "brings" | "answers" | "started" | "ended" | "wants">;
+export type RequestAudit = Pick<AuditRecorder, "by" | "as" | "authorized" | "annotate" | "brings" | "answers" | "started" | "ended" | "wants">;
 
 /** The current receivers of audit events, each with its own policy. Without receivers, nothing is recorded. */
-export class Audience {
-  private readonly trails = new Set<Trail>();
+export class AuditBroadcaster {
+  private readonly sinks = new Set<AuditSink>();
 
-  /** `wider`: another audience that hears all events of this one. */
-  constructor(private readonly wider?: Audience) {}
+  /** `parent`: another audience that hears all events of this one. */
+  constructor(private readonly parent?: AuditBroadcaster) {}
 
   get isEmpty(): boolean {
-    return this.trails.size === 0 && this.wider?.isEmpty !== false;
+    return this.sinks.size === 0 && this.parent?.isEmpty !== false;
   }
 
   /** Returns a function that removes the receiver. */
-  join(trail: Trail): () => void {
-    this.trails.add(trail);
-    return () => void this.trails.delete(trail);
+  subscribe(sink: AuditSink): () => void {
+    this.sinks.add(sink);
+    return () => void this.sinks.delete(sink);
   }
 
   /** Begins the record of a request. Receivers that join later get none of its events. */
-  record(asked: AuditRequest): RequestAudit {
-    const all = [...(this.wider?.trails ?? []), ...this.trails].map((trail) => new Recording(trail, asked));
-    return all.length === 1 ? (all[0] as Recording) : together(all);
+  record(request: AuditRequest): RequestAudit {
+    const all = [...(this.parent?.sinks ?? []), ...this.sinks].map((sink) => new AuditRecorder(sink, request));
+    return all.length === 1 ? (all[0] as AuditRecorder) : combineRecorders(all);
   }
 }
 
-function together(all: readonly RequestAudit[]): RequestAudit {
+function combineRecorders(all: readonly RequestAudit[]): RequestAudit {
   const each = (tell: (one: RequestAudit) => void): void => {
     for (const one of all) tell(one);
   };

@@ -44,7 +44,7 @@ export const FORMATS = {
 export type AuditFormat = keyof typeof FORMATS;
 
 /** The event as an object, for receivers that read its fields. */
-export const eventOf = (event: AuditRecord): Event => JSON.parse(FORMATS.json(event));
+export const toAuditEvent = (event: AuditRecord): Event => JSON.parse(FORMATS.json(event));
 
 const member = (name: string, text: string | undefined): string => (text === undefined ? "" : `,"${name}":${text}`);
 
@@ -65,7 +65,7 @@ export function microTime(ms: number): string {
 
 const users = new WeakMap<UserInfo, AuditUser>();
 
-export function userOf(user: UserInfo): AuditUser {
+export function toAuditUser(user: UserInfo): AuditUser {
   let shown = users.get(user);
   if (!shown) {
     const { name, uid, groups, extra } = user;

@@ -1,20 +1,20 @@
 /** The audit log: a policy selects requests, and listeners get their events. */
 import type { AuditRecord } from "./event.js";
-import { type AuditPolicy, policyOf } from "./policy.js";
-import type { Trail } from "./recording.js";
+import { type AuditPolicy, createPolicyEvaluator } from "./policy.js";
+import type { AuditSink } from "./recording.js";
 
-export { Audience, type RequestAudit as Telling } from "./audience.js";
-export { type AuditFormat as Format, FORMATS, eventOf } from "./event.js";
+export { AuditBroadcaster, type RequestAudit } from "./audience.js";
+export { type AuditFormat as Format, FORMATS, toAuditEvent } from "./event.js";
 export { checkPolicy, readPolicy } from "./policyfile.js";
 export { type AuditEvent, type AuditPolicy, DEFAULT_POLICY } from "./policy.js";
-export type { Trail } from "./recording.js";
+export type { AuditSink } from "./recording.js";
 
 /** `listeners` get an event in the turn in which it happens, before the client gets its answer. They must not throw. */
-export function createTrail(policy: AuditPolicy, now: () => number, listeners: readonly ((event: AuditRecord) => void)[]): Trail {
+export function createAuditSink(policy: AuditPolicy, now: () => number, listeners: readonly ((event: AuditRecord) => void)[]): AuditSink {
   return {
-    judge: policyOf(policy),
+    evaluatePolicy: createPolicyEvaluator(policy),
     now,
-    tell(event) {
+    emit(event) {
       for (const listen of listeners) listen(event);
     },
   };

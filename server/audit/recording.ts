@@ -3,15 +3,15 @@ import type { Status as ResponseStatus } from "../../kinds/schema/api/meta.v1.js
 import type { ResourceAttributes } from "../auth/authorizer.js";
 import type { Status } from "../errors.js";
 import type { UserInfo } from "../pipeline/types.js";
-import { microTime, sorted, type AuditRecord, userOf, withoutManagedFields } from "./event.js";
-import { type Audited, LEVELS, type AuditLevel, type AuditStage, type RequestAuditConfig } from "./policy.js";
+import { microTime, sorted, type AuditRecord, toAuditUser, withoutManagedFields } from "./event.js";
+import { type AuditAttributes, LEVELS, type AuditLevel, type AuditStage, type RequestAuditConfig } from "./policy.js";
 
 /** Decides which events are recorded, and receives them. */
-export interface Trail {
-  judge(request: Audited): RequestAuditConfig;
-  tell(event: AuditRecord): void;
+export interface AuditSink {
+  evaluatePolicy(request: AuditAttributes): RequestAuditConfig;
+  emit(event: AuditRecord): void;
   /** The receiver reads events later, so a request has only one event, which is updated while the request runs. */
-  readonly isPatient?: boolean;
+  readonly readsLazily?: boolean;
   /** Milliseconds since the epoch, from the cluster's clock. */
   now(): number;
 }
@@ -23,23 +23,23 @@ export interface AuditRequest {
   readonly sourceIPs: readonly string[];
   readonly userAgent: string;
   /** The attributes and the API version of the request; without a user when it was refused before authentication. */
-  about(user: UserInfo | undefined): { readonly attributes: Audited; readonly version: string };
+  about(user: UserInfo | undefined): { readonly attributes: AuditAttributes; readonly version: string };
 }
 
-const ENDLESS_VERBS = new Set(["watch", "proxy"]);
-const ENDLESS_SUBRESOURCES = new Set(["attach", "exec", "proxy", "log", "portforward"]);
+const LONG_RUNNING_VERBS = new Set(["watch", "proxy"]);
+const LONG_RUNNING_SUBRESOURCES = new Set(["attach", "exec", "proxy", "log", "portforward"]);
 
 /**
  * The audit events of one request. Its stages follow from the request: it arrives, its answer begins, its answer ends. Sources: apiserver pkg/endpoints/filters
  * audit.go and authn_audit.go, pkg/audit request.go and context.go.
  */
-export class Recording implements AuditRecord {
+export class AuditRecorder implements AuditRecord {
   private readonly received: number;
-  private verdict: RequestAuditConfig | undefined;
+  private config: RequestAuditConfig | undefined;
   private known: UserInfo | undefined;
   private verb = "";
   private objectRef: ObjectReference | undefined;
-  private endless = false;
+  private isLongRunning = false;
   private impersonated: { readonly user: UserInfo; readonly constraint: string } | undefined;
   private status: ResponseStatus | undefined;
   requestObject: string | undefined;
@@ -50,17 +50,17 @@ export class Recording implements AuditRecord {
   private staged = 0;
 
   constructor(
-    private readonly trail: Trail,
-    private readonly asked: AuditRequest,
+    private readonly sink: AuditSink,
+    private readonly auditRequest: AuditRequest,
   ) {
-    this.received = trail.now();
+    this.received = sink.now();
   }
 
   /** The user is authenticated. */
   by(user: UserInfo): void {
-    this.judge(user);
+    this.evaluatePolicy(user);
     this.known = user;
-    this.tell("RequestReceived", this.received);
+    this.emit("RequestReceived", this.received);
   }
 
   /** The user impersonates another one. */
@@ -75,7 +75,7 @@ export class Recording implements AuditRecord {
 
   /** `level`: the lowest level whose events have the annotation. */
   annotate(key: string, value: string, level?: AuditLevel): void {
-    if (this.state !== "ended" && (!level || this.tells(level))) this.annotations[key] = value;
+    if (this.state !== "ended" && (!level || this.isLevelEnabled(level))) this.annotations[key] = value;
   }
 
   /** The decoded object in the request's body. Its metadata fills in what the path leaves open; `text` is called only if the level includes the object. */
@@ -87,7 +87,7 @@ export class Recording implements AuditRecord {
       const filled = { namespace: ref.namespace || namespace, name: ref.name || name, uid, resourceVersion };
       this.objectRef = { ...ref, ...filled };
     }
-    if (this.tells("Request")) this.requestObject = this.shown(text());
+    if (this.isLevelEnabled("Request")) this.requestObject = this.omitFields(text());
   }
 
   /** The answer is an API object. If it is a Status, its short fields are recorded at every level. */
@@ -97,7 +97,7 @@ export class Recording implements AuditRecord {
       const { status: result, message, reason, details, code } = status;
       this.status = { metadata: {}, status: result, message, reason, details, code } as ResponseStatus;
     }
-    if (this.tells("RequestResponse")) this.responseObject = this.shown(text());
+    if (this.isLevelEnabled("RequestResponse")) this.responseObject = this.omitFields(text());
   }
 
   /** The answer's headers are sent. A request that was refused before authentication has only one event. */
@@ -106,7 +106,7 @@ export class Recording implements AuditRecord {
     this.status = { ...(this.status ?? { metadata: {} }), code };
     const isKnown = this.known !== undefined;
     this.state = isKnown ? "started" : "ended";
-    if (!isKnown || this.endless) this.tell("ResponseStarted");
+    if (!isKnown || this.isLongRunning) this.emit("ResponseStarted");
     else this.ended();
   }
 
@@ -118,11 +118,11 @@ export class Recording implements AuditRecord {
     }
     if (this.state === "ended") return;
     this.state = "ended";
-    this.tell("ResponseComplete");
+    this.emit("ResponseComplete");
   }
 
-  private judge(user: UserInfo | undefined): RequestAuditConfig {
-    const { attributes, version } = this.asked.about(user);
+  private evaluatePolicy(user: UserInfo | undefined): RequestAuditConfig {
+    const { attributes, version } = this.auditRequest.about(user);
     this.verb = attributes.verb;
     if (!("path" in attributes)) {
       const { resource, namespace, name, group, subresource } = attributes as ResourceAttributes;
@@ -136,55 +136,55 @@ export class Recording implements AuditRecord {
         resourceVersion: undefined,
         subresource: subresource || undefined,
       };
-      this.endless = ENDLESS_VERBS.has(this.verb) || ENDLESS_SUBRESOURCES.has(subresource);
+      this.isLongRunning = LONG_RUNNING_VERBS.has(this.verb) || LONG_RUNNING_SUBRESOURCES.has(subresource);
     }
-    this.verdict = this.trail.judge(attributes);
-    return this.verdict;
+    this.config = this.sink.evaluatePolicy(attributes);
+    return this.config;
   }
 
   /** The level at which the request is recorded. */
   get wants(): AuditLevel {
-    return (this.verdict ?? this.judge(undefined)).level;
+    return (this.config ?? this.evaluatePolicy(undefined)).level;
   }
 
-  private tells(level: AuditLevel): boolean {
+  private isLevelEnabled(level: AuditLevel): boolean {
     return LEVELS.indexOf(this.wants) >= LEVELS.indexOf(level);
   }
 
-  private shown(text: string | undefined): string | undefined {
-    return text !== undefined && this.verdict?.omitManagedFields ? withoutManagedFields(text) : text;
+  private omitFields(text: string | undefined): string | undefined {
+    return text !== undefined && this.config?.omitManagedFields ? withoutManagedFields(text) : text;
   }
 
-  private tell(stage: AuditStage, at = this.trail.now()): void {
-    const verdict = this.verdict ?? this.judge(undefined);
-    if (verdict.level === "None" || verdict.omitStages.includes(stage)) return;
+  private emit(stage: AuditStage, at = this.sink.now()): void {
+    const config = this.config ?? this.evaluatePolicy(undefined);
+    if (config.level === "None" || config.omitStages.includes(stage)) return;
     this.stage = stage;
     this.staged = at;
-    this.trail.tell(this.trail.isPatient ? this : this.written);
+    this.sink.emit(this.sink.readsLazily ? this : this.snapshot);
   }
 
   /** A copy of the event in its current state. */
-  private get written(): AuditRecord {
+  private get snapshot(): AuditRecord {
     const { stage, head, requestObject, responseObject, tail } = this;
     return { stage, head, requestObject, responseObject, tail };
   }
 
   get head(): AuditRecord["head"] {
-    const { asked, impersonated } = this;
+    const { auditRequest, impersonated } = this;
     const { constraint } = impersonated ?? {};
     return {
       kind: "Event",
       apiVersion: "audit.k8s.io/v1",
-      level: (this.verdict ?? this.judge(undefined)).level,
-      auditID: asked.auditID,
+      level: (this.config ?? this.evaluatePolicy(undefined)).level,
+      auditID: auditRequest.auditID,
       stage: this.stage,
-      requestURI: asked.requestURI,
+      requestURI: auditRequest.requestURI,
       verb: this.verb,
-      user: this.known ? userOf(this.known) : {},
-      impersonatedUser: impersonated && userOf(impersonated.user),
+      user: this.known ? toAuditUser(this.known) : {},
+      impersonatedUser: impersonated && toAuditUser(impersonated.user),
       authenticationMetadata: constraint ? { impersonationConstraint: constraint } : undefined,
-      sourceIPs: asked.sourceIPs.length ? [...asked.sourceIPs] : undefined,
-      userAgent: asked.userAgent || undefined,
+      sourceIPs: auditRequest.sourceIPs.length ? [...auditRequest.sourceIPs] : undefined,
+      userAgent: auditRequest.userAgent || undefined,
       objectRef: this.objectRef,
       responseStatus: this.status,
     };

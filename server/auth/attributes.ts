@@ -1,6 +1,6 @@
 import { FieldSelectorError, parseFieldSelector } from "../../kinds/fields.js";
 import { nameIsPathSegment } from "../../apimachinery/names.js";
-import { flag } from "../http/query.js";
+import { booleanParameter } from "../http/query.js";
 import type { ParsedPath } from "../http/requestinfo.js";
 import type { UserInfo } from "../pipeline/types.js";
 import type { AuthorizationAttributes } from "./authorizer.js";
@@ -11,7 +11,7 @@ const VERBS: Readonly<Record<string, string>> = { GET: "get", HEAD: "get", POST:
  * The attributes of a request for authorizers. They come from the same path that the dispatcher uses, so both always agree.
  * Source: apiserver pkg/endpoints/request NewRequestInfo, pkg/endpoints/filters GetAuthorizerAttributes.
  */
-export function attributesOf(user: UserInfo, method: string, pathname: string, parsed: ParsedPath, query: URLSearchParams): AuthorizationAttributes {
+export function getAuthorizerAttributes(user: UserInfo, method: string, pathname: string, parsed: ParsedPath, query: URLSearchParams): AuthorizationAttributes {
   if (parsed.type === "other") return { user, verb: method.toLowerCase(), path: unescaped(pathname) };
   const { group, resource, subresource, watch } = parsed.path;
   let { name, namespace } = parsed.path;
@@ -19,8 +19,8 @@ export function attributesOf(user: UserInfo, method: string, pathname: string, p
   if (resource === "namespaces" && name && !parsed.path.inNamespace) namespace = name;
   let verb = watch ? "watch" : (VERBS[method] ?? "");
   if (!name && verb === "get") {
-    verb = flag(query, "watch") === true ? "watch" : "list";
-    name = nameSelected(query);
+    verb = booleanParameter(query, "watch") === true ? "watch" : "list";
+    name = nameFromFieldSelector(query);
   }
   if (!name && verb === "delete") verb = "deletecollection";
   return { user, verb, group, resource, subresource, name, namespace };
@@ -35,7 +35,7 @@ function unescaped(pathname: string): string {
 }
 
 /** A list or watch with a field selector for one name is allowed by a right on that name. */
-function nameSelected(query: URLSearchParams): string {
+function nameFromFieldSelector(query: URLSearchParams): string {
   const text = query.get("fieldSelector");
   if (!text) return "";
   try {

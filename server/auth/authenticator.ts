@@ -1,11 +1,11 @@
 /** Authentication. Sources: pkg/kubeapiserver/authenticator/config.go, apiserver pkg/authentication. */
 import type { IncomingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
-import { asksForWebSocket } from "../http/upgrade.js";
+import { isWebSocketRequest } from "../http/upgrade.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { aggregate } from "./authorizer.js";
 import { protocolToken } from "./protocoltoken.js";
-import { ANONYMOUS, bearer } from "./tokens.js";
+import { ANONYMOUS, parseBearerToken } from "./tokens.js";
 
 /** The parts of a request that authentication needs; an IncomingMessage has them. */
 export interface AuthenticationRequest {
@@ -16,36 +16,36 @@ export interface AuthenticationRequest {
 }
 
 /** The user of a token, and the token's audiences. */
-export interface TokenOwner {
+export interface TokenAuthResult {
   readonly user: UserInfo;
   /** The requested audiences that the token is valid for. */
   readonly audiences: readonly string[];
 }
 
 /** Synchronous where possible, so that most requests need not wait. */
-export type Soon<T> = T | Promise<T>;
+export type MaybePromise<T> = T | Promise<T>;
 
 export interface Authenticator {
   /** The user of a request: anonymous without credentials, undefined (401) with invalid ones. */
-  request(asking: AuthenticationRequest): Soon<UserInfo | undefined>;
+  request(asking: AuthenticationRequest): MaybePromise<UserInfo | undefined>;
   /**
    * The user of a bearer token, for one of these audiences (none: the API server's own). Throws BadCredential, with upstream's message, for an invalid token; a
    * token that is empty before its first space is anonymous, as in a header.
    */
-  token(token: string, audiences: readonly string[]): Soon<TokenOwner>;
+  token(token: string, audiences: readonly string[]): MaybePromise<TokenAuthResult>;
 }
 
 /** Invalid credentials. Only the log and a TokenReview contain the reason. */
-export class BadCredential extends Error {}
+export class InvalidCredentialsError extends Error {}
 
 export function reject(why: string): never {
-  throw new BadCredential(why);
+  throw new InvalidCredentialsError(why);
 }
 
 /** One way to authenticate a token, such as a table. undefined: the token is unknown here; BadCredential: it is invalid. `audiences` is never empty. */
-export type KnowsToken = (token: string, audiences: readonly string[], note?: AuthenticationRequest["note"]) => Soon<TokenOwner | undefined>;
+export type TokenAuthenticator = (token: string, audiences: readonly string[], note?: AuthenticationRequest["note"]) => MaybePromise<TokenAuthResult | undefined>;
 /** One way to authenticate a whole request, such as by the connection's certificate; returns the same as KnowsToken. */
-export type KnowsRequest = (asking: AuthenticationRequest) => Soon<UserInfo | undefined>;
+export type RequestAuthenticator = (asking: AuthenticationRequest) => MaybePromise<UserInfo | undefined>;
 
 /** The API server itself, by the name of its issuer. */
 export const DEFAULT_AUDIENCES: readonly string[] = ["https://kubernetes.default.svc.cluster.local"];
@@ -54,33 +54,33 @@ interface AuthenticatorConfig {
   /** The default audiences of tokens: the API server itself. */
   readonly audiences: readonly string[];
   /** Used before tokens, in this order: front proxies, certificates. */
-  readonly requests?: readonly KnowsRequest[];
+  readonly requests?: readonly RequestAuthenticator[];
   /** In this order: static tokens, service accounts, others. */
-  readonly tokens: readonly KnowsToken[];
+  readonly tokens: readonly TokenAuthenticator[];
   /** Gets the reason of a refusal, which the answer does not contain. */
-  onRefusal?(why: string): void;
+  onFailure?(why: string): void;
 }
 
 /**
  * Combines several ways to authenticate. The first success wins, even if another way refused its credentials: with a valid token, an invalid certificate does
  * not matter. Without a success, one invalid credential is enough for a refusal.
  */
-export function createAuthenticator({ audiences: own, requests = [], tokens, onRefusal }: AuthenticatorConfig): Authenticator {
-  const userOf = (token: string, note: AuthenticationRequest["note"]): Soon<UserInfo> =>
+export function createAuthenticator({ audiences: own, requests = [], tokens, onFailure }: AuthenticatorConfig): Authenticator {
+  const userOf = (token: string, note: AuthenticationRequest["note"]): MaybePromise<UserInfo> =>
     then(
-      first(tokens, (knows) => knows(token, own, note)),
-      (owner) => owner?.user ?? nobody(),
+      firstSuccess(tokens, (knows) => knows(token, own, note)),
+      (owner) => owner?.user ?? rejectToken(),
     );
   // every request of a connection has the same header
   let last: { readonly header: string; readonly token: string | undefined } | undefined;
-  const byHeader: KnowsRequest = ({ headers: { authorization: header }, note }) => {
+  const byHeader: RequestAuthenticator = ({ headers: { authorization: header }, note }) => {
     if (!header) return undefined;
-    if (last?.header !== header) last = { header, token: bearer(header) };
+    if (last?.header !== header) last = { header, token: parseBearerToken(header) };
     return last.token === undefined ? undefined : userOf(last.token, note);
   };
   /** Browsers cannot set headers for a WebSocket, so the token is in the list of protocols. */
-  const byProtocol: KnowsRequest = ({ headers, note }) => {
-    const given = asksForWebSocket(headers) ? protocolToken(headers["sec-websocket-protocol"]) : undefined;
+  const byProtocol: RequestAuthenticator = ({ headers, note }) => {
+    const given = isWebSocketRequest(headers) ? protocolToken(headers["sec-websocket-protocol"]) : undefined;
     if (!given) return undefined;
     if (given === "malformed") return reject("invalid base64.bearer.authorization token");
     return then(userOf(given.token, note), (user) => {
@@ -89,52 +89,52 @@ export function createAuthenticator({ audiences: own, requests = [], tokens, onR
       return user;
     });
   };
-  const ways = [...requests, byHeader, byProtocol];
+  const authenticators = [...requests, byHeader, byProtocol];
   return {
     request: (asking) =>
       recover(
         () =>
           then(
-            first(ways, (knows) => knows(asking)),
-            (user) => (user ? authenticated(user) : ANONYMOUS),
+            firstSuccess(authenticators, (knows) => knows(asking)),
+            (user) => (user ? addAuthenticatedGroup(user) : ANONYMOUS),
           ),
-        onRefusal,
+        onFailure,
       ),
     token(token, wanted) {
       const audiences = wanted.length ? wanted : own;
-      const shown = bearer(`Bearer ${token}`);
+      const shown = parseBearerToken(`Bearer ${token}`);
       if (shown === undefined) return { user: ANONYMOUS, audiences };
       return then(
-        first([notOfServer, ...tokens], (knows) => knows(shown, audiences)),
-        (owner = nobody()) => ({ ...owner, user: authenticated(owner.user) }),
+        firstSuccess([rejectLoopbackToken, ...tokens], (knows) => knows(shown, audiences)),
+        (owner = rejectToken()) => ({ ...owner, user: addAuthenticatedGroup(owner.user) }),
       );
     },
   };
 }
 
-const nobody = (): never => reject("invalid bearer token");
+const rejectToken = (): never => reject("invalid bearer token");
 /**
  * The token of the API server's own client is never sent to others; in reviews it counts as invalid. Source: apiserver pkg/server AuthorizeClientBearerToken.
  */
-const notOfServer: KnowsToken = nobody;
+const rejectLoopbackToken: TokenAuthenticator = rejectToken;
 
 const AUTHENTICATED = "system:authenticated";
 
 /** Source: authentication/group AuthenticatedGroupAdder. */
-function authenticated(user: UserInfo): UserInfo {
+function addAuthenticatedGroup(user: UserInfo): UserInfo {
   const { name, groups } = user;
   if (name === ANONYMOUS.name || groups.includes(AUTHENTICATED) || groups.includes("system:unauthenticated")) return user;
   return { ...user, groups: [...groups, AUTHENTICATED] };
 }
 
-function then<A, B>(value: Soon<A>, next: (value: A) => B): Soon<B> {
+function then<A, B>(value: MaybePromise<A>, next: (value: A) => B): MaybePromise<B> {
   return value instanceof Promise ? value.then(next) : next(value);
 }
 
 /** Returns undefined instead of throwing BadCredential. */
-function recover<T>(run: () => Soon<T>, hear: (why: string) => void = () => {}): Soon<T | undefined> {
+function recover<T>(run: () => MaybePromise<T>, onError: (why: string) => void = () => {}): MaybePromise<T | undefined> {
   const refused = (error: unknown): undefined => {
-    hear(whyBad(error));
+    onError(failureReason(error));
   };
   try {
     const value = run();
@@ -144,20 +144,20 @@ function recover<T>(run: () => Soon<T>, hear: (why: string) => void = () => {}):
   }
 }
 
-function whyBad(error: unknown): string {
-  if (error instanceof BadCredential) return error.message;
+function failureReason(error: unknown): string {
+  if (error instanceof InvalidCredentialsError) return error.message;
   throw error;
 }
 
 /** The first success; without one, throws all reasons together. Source: authentication/request/union. */
-function first<W, T>(ways: readonly W[], ask: (way: W) => Soon<T | undefined>, from = 0, wrong: string[] = []): Soon<T | undefined> {
+function firstSuccess<W, T>(authenticators: readonly W[], ask: (authenticator: W) => MaybePromise<T | undefined>, from = 0, wrong: string[] = []): MaybePromise<T | undefined> {
   const keep = (error: unknown): undefined => {
-    wrong.push(whyBad(error));
+    wrong.push(failureReason(error));
   };
-  for (let at = from; at < ways.length; at++) {
+  for (let at = from; at < authenticators.length; at++) {
     try {
-      const answer = ask(ways[at] as W);
-      if (answer instanceof Promise) return answer.catch(keep).then((found) => found ?? first(ways, ask, at + 1, wrong));
+      const answer = ask(authenticators[at] as W);
+      if (answer instanceof Promise) return answer.catch(keep).then((found) => found ?? firstSuccess(authenticators, ask, at + 1, wrong));
       if (answer) return answer;
     } catch (error) {
       keep(error);

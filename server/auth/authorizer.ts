@@ -13,15 +13,15 @@ export interface ResourceAttributes extends ResourceAccess {
 }
 
 /** An action on a non-resource path. */
-export interface PathAttributes {
+export interface NonResourceAuthAttributes {
   readonly user: UserInfo;
   readonly verb: string;
   readonly path: string;
 }
 
-export type AuthorizationAttributes = ResourceAttributes | PathAttributes;
+export type AuthorizationAttributes = ResourceAttributes | NonResourceAuthAttributes;
 
-export const isPath = (a: AuthorizationAttributes): a is PathAttributes => "path" in a;
+export const isNonResourceRequest = (a: AuthorizationAttributes): a is NonResourceAuthAttributes => "path" in a;
 
 export interface AuthorizationDecision {
   readonly allowed: boolean;

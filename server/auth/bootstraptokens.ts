@@ -1,12 +1,12 @@
 /** Authenticates bootstrap tokens. Source: plugin/pkg/auth/authenticator/token/bootstrap. */
 import { timingSafeEqual } from "node:crypto";
 import { BOOTSTRAP_NAMESPACE, bootstrapLogin, bootstrapSecretName, parseBootstrapToken } from "../../kinds/core/secret/bootstraptoken.js";
-import type { KnowsToken } from "./authenticator.js";
+import type { TokenAuthenticator } from "./authenticator.js";
 import type { ObjectFinder } from "./serviceaccounts/claims.js";
 
 /** The tokens are valid for these audiences: the API server's. */
-export const bootstrapTokens =
-  (find: ObjectFinder, own: readonly string[], now: () => number): KnowsToken =>
+export const bootstrapTokenAuthenticator =
+  (find: ObjectFinder, own: readonly string[], now: () => number): TokenAuthenticator =>
   (text, wanted) => {
     const token = parseBootstrapToken(text);
     const held = token && find("secrets", BOOTSTRAP_NAMESPACE, bootstrapSecretName(token.id));

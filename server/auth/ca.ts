@@ -3,8 +3,8 @@ import { subjectOf, writeSubject } from "../../kinds/certificates/subject.js";
 import { element, sequence, TRUE } from "../../kinds/certificates/write.js";
 import { TAG } from "../../kinds/certificates/der.js";
 import { parseIPSloppy } from "../../apimachinery/ip.js";
-import { type Issuer, issuerOf, writeCertificate } from "./certificate.js";
-import { BASIC_CONSTRAINTS, certificatePem, signFor, usagesExtensions } from "./sign.js";
+import { type Issuer, parseIssuer, writeCertificate } from "./certificate.js";
+import { BASIC_CONSTRAINTS, certificatePem, issueCertificate, usagesExtensions } from "./sign.js";
 
 /** A private key and its certificate, both as PEM. */
 export interface KeyAndCert {
@@ -25,39 +25,39 @@ const KEY_ID = "2.5.29.14";
 const named = (name: string) => subjectOf(new Map([[COMMON_NAME, [name]]]));
 
 /** Makes a new authority, and a server certificate for these names and addresses. `now` in milliseconds. */
-export function makeCertificates(names: readonly string[], addresses: readonly string[], now: number): Certificates {
-  const { key, privateKey, publicKey } = newKey();
+export function generateCertificates(names: readonly string[], addresses: readonly string[], now: number): Certificates {
+  const { key, privateKey, publicKey } = generateKey();
   // RFC 5280, 4.2.1.2: the hash of the public key's bits, which are at the end of the DER text
   const keyId = createHash("sha1")
     .update(publicKey.export({ format: "der", type: "spki" }).subarray(-65))
     .digest();
   const issuer = { name: writeSubject(named("mockube-ca")), keyId, notAfter: new Date(now + TEN_YEARS * 1000) };
-  const ca = { key, cert: authority(privateKey, issuer, now) };
-  return { ca, server: signServer(ca, names, addresses, now, issuer) };
+  const ca = { key, cert: createAuthorityCertificate(privateKey, issuer, now) };
+  return { ca, server: issueServerCertificate(ca, names, addresses, now, issuer) };
 }
 
 /**
  * Renews the authority's certificate for ten years. The key stays the same, so existing certificates stay valid, and clients with the old CA certificate accept
  * new ones.
  */
-export const renewAuthority = (ca: KeyAndCert, now: number): KeyAndCert => ({ ...ca, cert: authority(createPrivateKey(ca.key), issuerOf(ca), now) });
+export const renewAuthority = (ca: KeyAndCert, now: number): KeyAndCert => ({ ...ca, cert: createAuthorityCertificate(createPrivateKey(ca.key), parseIssuer(ca), now) });
 
 /** A new key and certificate for the server, from an existing authority. */
-export function signServer(ca: KeyAndCert, names: readonly string[], addresses: readonly string[], now: number, issuer?: Issuer): KeyAndCert {
-  const { key, publicKey } = newKey();
+export function issueServerCertificate(ca: KeyAndCert, names: readonly string[], addresses: readonly string[], now: number, issuer?: Issuer): KeyAndCert {
+  const { key, publicKey } = generateKey();
   const ip = addresses.map((address) => Buffer.from(parseIPSloppy(address)?.bytes ?? []));
   const holder = { subject: named("kube-apiserver"), key: publicKey, names: { dns: names, ip, email: [], uri: [] } };
-  return { key, cert: signFor(ca, holder, { usages: ["digital signature", "server auth"], seconds: TEN_YEARS, now, backdateMs: HOUR_MS, issuer }) };
+  return { key, cert: issueCertificate(ca, holder, { usages: ["digital signature", "server auth"], seconds: TEN_YEARS, now, backdateMs: HOUR_MS, issuer }) };
 }
 
 /** `key`: the private key as PEM. */
-function newKey(): { readonly key: string; readonly privateKey: KeyObject; readonly publicKey: KeyObject } {
+function generateKey(): { readonly key: string; readonly privateKey: KeyObject; readonly publicKey: KeyObject } {
   const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   return { key: privateKey.export({ type: "pkcs8", format: "pem" }) as string, privateKey, publicKey };
 }
 
 /** Writes an authority's certificate, as PEM. It is valid from one hour ago, because clocks differ. */
-function authority(key: KeyObject, { name, keyId }: Pick<Issuer, "name" | "keyId">, now: number): string {
+function createAuthorityCertificate(key: KeyObject, { name, keyId }: Pick<Issuer, "name" | "keyId">, now: number): string {
   const certificate = writeCertificate(key, name, {
     serial: randomBytes(16),
     notBefore: new Date(now - HOUR_MS),

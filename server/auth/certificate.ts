@@ -34,7 +34,7 @@ export interface Issuer {
 const ECDSA_WITH_SHA256 = sequence([oid("1.2.840.10045.4.3.2")]);
 const VERSION_3 = context(0, unsigned(Buffer.from([2])), true);
 
-export function issuerOf({ cert }: KeyAndCert): Issuer {
+export function parseIssuer({ cert }: KeyAndCert): Issuer {
   const { subject, keyId, notAfter } = readCertificate(new X509Certificate(cert));
   return { name: subject, keyId, notAfter: new Date(notAfter) };
 }
@@ -46,7 +46,7 @@ function time(date: Date): Buffer {
   return element(isShort ? TAG.utcTime : TAG.generalizedTime, [Buffer.from(isShort ? text.slice(2) : text)]);
 }
 
-const extensionOf = ({ type, critical, value }: CertificateExtension): Buffer =>
+const encodeExtension = ({ type, critical, value }: CertificateExtension): Buffer =>
   sequence([oid(type), ...(critical ? [TRUE] : []), element(TAG.octetString, [value])]);
 
 /** `key`: the authority's, as PEM or read already. `issuer`: the subject in the authority's own certificate. */
@@ -59,7 +59,7 @@ export function writeCertificate(key: string | KeyObject, issuer: Buffer, conten
     sequence([time(contents.notBefore), time(contents.notAfter)]),
     contents.subject,
     contents.key.export({ format: "der", type: "spki" }),
-    context(3, sequence(contents.extensions.map(extensionOf)), true),
+    context(3, sequence(contents.extensions.map(encodeExtension)), true),
   ]);
   return sequence([tbs, ECDSA_WITH_SHA256, bitString(sign("sha256", tbs, key))]);
 }

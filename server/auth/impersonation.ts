@@ -8,7 +8,7 @@ import { isDNS1123Label, isDNS1123Subdomain, isDomainPrefixedPath } from "../../
 import { ApiError, badRequest } from "../errors.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { type AuthorizationAttributes, type Authorizer, aggregate, PRIVILEGED_GROUP, type ResourceAttributes } from "./authorizer.js";
-import { forbiddenBy, NO_SNIFF } from "./forbidden.js";
+import { forbiddenStatusError, NO_SNIFF } from "./forbidden.js";
 
 const AUTHENTICATED = "system:authenticated";
 const UNAUTHENTICATED = "system:unauthenticated";
@@ -16,18 +16,18 @@ const ANONYMOUS = "system:anonymous";
 const EXTRA_HEADER = "impersonate-extra-";
 const NODE_KEY = "authentication.kubernetes.io/node-name";
 /** From this number of groups or values on, a right on all of them is checked first. */
-const MANY = 4;
+const WILDCARD_CHECK_THRESHOLD = 4;
 
 type UserExtra = Record<string, string[]>;
 
 /** Whether the headers ask for impersonation; fast, because most requests do not. */
-export function impersonates(headers: object): boolean {
+export function hasImpersonationHeaders(headers: object): boolean {
   for (const name in headers) if (name.startsWith("impersonate-")) return true;
   return false;
 }
 
 /** The impersonated user. `raw`: names and values of headers in turn, unchanged. Throws a 400 when the user name is missing. */
-export function wantedUser(raw: readonly string[]): UserInfo | undefined {
+export function parseImpersonatedUser(raw: readonly string[]): UserInfo | undefined {
   const values = (wanted: string): string[] => raw.filter((_, i) => i % 2 === 1 && raw[i - 1]?.toLowerCase() === wanted);
   const name = values("impersonate-user")[0] ?? "";
   const uid = values("impersonate-uid")[0] ?? "";
@@ -78,9 +78,9 @@ interface ImpersonationMode {
 
 const MODES: readonly ImpersonationMode[] = [
   { name: "associated-node", applies: (wanted, requestor) => nameOnly(wanted) && isOwnNode(requestor, wanted.name) },
-  { name: "arbitrary-node", applies: (wanted) => nameOnly(wanted) && nodeOf(wanted.name) !== undefined },
-  { name: "serviceaccount", applies: (wanted) => nameOnly(wanted) && serviceAccountOf(wanted.name) !== undefined },
-  { name: "user-info", applies: (wanted) => nodeOf(wanted.name) === undefined && serviceAccountOf(wanted.name) === undefined },
+  { name: "arbitrary-node", applies: (wanted) => nameOnly(wanted) && parseNodeUsername(wanted.name) !== undefined },
+  { name: "serviceaccount", applies: (wanted) => nameOnly(wanted) && splitServiceAccountUsername(wanted.name) !== undefined },
+  { name: "user-info", applies: (wanted) => parseNodeUsername(wanted.name) === undefined && splitServiceAccountUsername(wanted.name) === undefined },
   { name: "", applies: () => true },
 ];
 
@@ -102,7 +102,7 @@ export function createImpersonation(authorizer: Authorizer): (attributes: Author
     for (const mode of before ? [before, ...MODES.filter((m) => m !== before)] : MODES) {
       if (!mode.applies(wanted, attributes.user)) continue;
       try {
-        const user = actAs(authorizer, mode.name, attributes, wanted);
+        const user = authorizeImpersonation(authorizer, mode.name, attributes, wanted);
         if (last.size >= 10_000) last.clear();
         last.set(attributes.user.name, mode);
         return { user, constraint: mode.name && `impersonate:${mode.name}` };
@@ -116,10 +116,10 @@ export function createImpersonation(authorizer: Authorizer): (attributes: Author
 }
 
 /** Checks one mode: returns the impersonated user, or throws a 403. */
-function actAs(authorizer: Authorizer, mode: string, attributes: AuthorizationAttributes, wanted: UserInfo): UserInfo {
+function authorizeImpersonation(authorizer: Authorizer, mode: string, attributes: AuthorizationAttributes, wanted: UserInfo): UserInfo {
   const check = (a: AuthorizationAttributes): void => {
     const { allowed, reason } = authorizer.authorize(a);
-    if (!allowed) throw forbiddenBy(a, reason);
+    if (!allowed) throw forbiddenStatusError(a, reason);
   };
   if (mode) check({ ...attributes, verb: `impersonate-on:${mode}:${attributes.verb}` });
   const right = (resource: string, name: string, more: Partial<ResourceAttributes> = {}): ResourceAttributes => ({
@@ -135,8 +135,8 @@ function actAs(authorizer: Authorizer, mode: string, attributes: AuthorizationAt
   // in the older mode, users, groups and accounts are in the legacy group
   const legacy = mode ? {} : { group: "" };
 
-  const account = serviceAccountOf(wanted.name);
-  const node = mode ? nodeOf(wanted.name) : undefined;
+  const account = splitServiceAccountUsername(wanted.name);
+  const node = mode ? parseNodeUsername(wanted.name) : undefined;
   if (account) check(right("serviceaccounts", account.name, { ...legacy, namespace: account.namespace }));
   else if (node !== undefined) check(right("nodes", mode === "associated-node" ? "*" : node));
   else check(right("users", wanted.name, legacy));
@@ -167,9 +167,9 @@ function checkGroups(
   check: (a: AuthorizationAttributes) => void,
 ): void {
   if (constrained) {
-    if (groups.includes("")) throw forbiddenBy(right(""), "impersonating the empty string group is not allowed");
-    if (groups.includes(PRIVILEGED_GROUP)) throw forbiddenBy(right(PRIVILEGED_GROUP), "impersonating the system:masters group is not allowed");
-    if (groups.length >= MANY && allowed(check, right("*"))) return;
+    if (groups.includes("")) throw forbiddenStatusError(right(""), "impersonating the empty string group is not allowed");
+    if (groups.includes(PRIVILEGED_GROUP)) throw forbiddenStatusError(right(PRIVILEGED_GROUP), "impersonating the system:masters group is not allowed");
+    if (groups.length >= WILDCARD_CHECK_THRESHOLD && allowed(check, right("*"))) return;
   }
   for (const group of groups) check(right(group));
 }
@@ -182,16 +182,16 @@ function checkExtra(
 ): void {
   const entries = Object.entries(extra);
   if (constrained && entries.length) {
-    const fault = extraFault(entries);
-    if (fault) throw forbiddenBy(right("", ""), fault);
-    const many = entries.length >= MANY || entries.reduce((sum, [, values]) => sum + values.length, 0) >= MANY;
+    const fault = validateExtra(entries);
+    if (fault) throw forbiddenStatusError(right("", ""), fault);
+    const many = entries.length >= WILDCARD_CHECK_THRESHOLD || entries.reduce((sum, [, values]) => sum + values.length, 0) >= WILDCARD_CHECK_THRESHOLD;
     if (many && allowed(check, right("*", "*"))) return;
   }
   for (const [key, values] of entries) for (const value of values) check(right(value, key));
 }
 
 /** Source: validateExtra. Keys are in lower case already, because headers are. */
-function extraFault(entries: readonly (readonly [string, readonly string[]])[]): string | undefined {
+function validateExtra(entries: readonly (readonly [string, readonly string[]])[]): string | undefined {
   for (const [key, values] of entries) {
     if (key === "") return "impersonating the empty string key in extra is not allowed";
     const faults = isDomainPrefixedPath("extra.key", key).map((f) => `${f.field}: ${f.message}`);
@@ -205,14 +205,14 @@ function extraFault(entries: readonly (readonly [string, readonly string[]])[]):
 const nameOnly = ({ uid, groups, extra }: UserInfo): boolean => !uid && groups.length === 0 && !extra;
 
 /** Source: serviceaccount.SplitUsername. */
-export function serviceAccountOf(username: string): { readonly namespace: string; readonly name: string } | undefined {
+export function splitServiceAccountUsername(username: string): { readonly namespace: string; readonly name: string } | undefined {
   const parts = username.split(":");
   if (parts.length !== 4 || !username.startsWith("system:serviceaccount:")) return undefined;
   const [, , namespace = "", name = ""] = parts;
   return isDNS1123Subdomain(name).length || isDNS1123Label(namespace).length ? undefined : { namespace, name };
 }
 
-function nodeOf(username: string): string | undefined {
+function parseNodeUsername(username: string): string | undefined {
   const name = username.startsWith("system:node:") ? username.slice("system:node:".length) : "";
   return name && isDNS1123Subdomain(name).length === 0 ? name : undefined;
 }
@@ -220,5 +220,5 @@ function nodeOf(username: string): string | undefined {
 /** A service account's token may be bound to the node of its pod. */
 function isOwnNode(requestor: UserInfo, username: string): boolean {
   const bound = requestor.extra?.[NODE_KEY];
-  return serviceAccountOf(requestor.name) !== undefined && bound?.length === 1 && nodeOf(username) === bound[0];
+  return splitServiceAccountUsername(requestor.name) !== undefined && bound?.length === 1 && parseNodeUsername(username) === bound[0];
 }

@@ -4,7 +4,7 @@ import { checkSignature, parseCertificateRequest } from "../../kinds/certificate
 import { type CertificateSubject, writeSubject } from "../../kinds/certificates/subject.js";
 import { bitString, context, oid, sequence } from "../../kinds/certificates/write.js";
 import type { KeyAndCert } from "./ca.js";
-import { type CertificateExtension, type Issuer, issuerOf, writeCertificate } from "./certificate.js";
+import { type CertificateExtension, type Issuer, parseIssuer, writeCertificate } from "./certificate.js";
 
 /** The contents of a new certificate. */
 interface CertificateTemplate {
@@ -83,15 +83,15 @@ export function certificatePem(certificate: Buffer): string {
 }
 
 /** The owner of a certificate. */
-export interface Holder {
+export interface CertificateHolder {
   readonly subject: CertificateSubject;
   readonly key: KeyObject;
   readonly names?: AlternativeNames;
 }
 
 /** Signs a certificate with an authority; PEM. Sources: pkg/controller/certificates/authority, crypto/x509 buildCertExtensions. */
-export function signFor(ca: KeyAndCert, holder: Holder, { usages, seconds, now, backdateMs = BACKDATE_MS, issuer: known }: CertificateTemplate): string {
-  const issuer = known ?? issuerOf(ca);
+export function issueCertificate(ca: KeyAndCert, holder: CertificateHolder, { usages, seconds, now, backdateMs = BACKDATE_MS, issuer: known }: CertificateTemplate): string {
+  const issuer = known ?? parseIssuer(ca);
   if (issuer.notAfter.getTime() <= now) throw new Error(`the signer has expired: NotAfter=${issuer.notAfter.toISOString()}`);
   const end = now + seconds * 1000 - (seconds < SHORT_SECONDS ? 0 : BACKDATE_MS);
   const subject = writeSubject(holder.subject);
@@ -119,5 +119,5 @@ export function signFor(ca: KeyAndCert, holder: Holder, { usages, seconds, now, 
 export async function signRequest(ca: KeyAndCert, request: string, terms: CertificateTemplate): Promise<string> {
   const asked = parseCertificateRequest(request);
   checkSignature(asked);
-  return Buffer.from(signFor(ca, asked, terms), "latin1").toString("base64");
+  return Buffer.from(issueCertificate(ca, asked, terms), "latin1").toString("base64");
 }

@@ -1,6 +1,6 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { UserInfo } from "../pipeline/types.js";
-import type { KnowsToken } from "./authenticator.js";
+import type { TokenAuthenticator } from "./authenticator.js";
 
 /** The user of requests without credentials. */
 export const ANONYMOUS: UserInfo = { name: "system:anonymous", groups: ["system:unauthenticated"] };
@@ -11,7 +11,7 @@ export const ADMIN: UserInfo = { name: "admin", uid: "admin", groups: ["system:m
 const digest = (text: string): Buffer => createHash("sha256").update(text).digest();
 
 /** Authenticates the tokens of a static table. They are valid for these audiences: the API server's. */
-export function staticTokens(tokens: ReadonlyMap<string, UserInfo>, own: readonly string[]): KnowsToken {
+export function staticTokenAuthenticator(tokens: ReadonlyMap<string, UserInfo>, own: readonly string[]): TokenAuthenticator {
   const users = [...tokens].map(([token, user]) => ({ digest: digest(token), user }));
   // every request of a connection has the same token, so its hash is cached
   let last: { token: string; user: UserInfo } | undefined;
@@ -29,7 +29,7 @@ export function staticTokens(tokens: ReadonlyMap<string, UserInfo>, own: readonl
 }
 
 /** The text after `Bearer ` up to the next space; undefined after two spaces. Source: apiserver pkg/authentication/request/bearertoken. */
-export function bearer(header: string): string | undefined {
+export function parseBearerToken(header: string): string | undefined {
   const [scheme = "", token = ""] = header.trim().split(" ", 2);
   return scheme.toLowerCase() === "bearer" && token !== "" ? token : undefined;
 }

@@ -4,7 +4,7 @@ import { storageKey, storagePrefix } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { semanticEqual } from "../../kinds/validation/equality.js";
 import { remove } from "../pipeline/delete.js";
-import { objectOf } from "../pipeline/objects.js";
+import { decodeEntry } from "../pipeline/objects.js";
 import { put } from "../pipeline/put.js";
 import { seed, seedManager, seedMetadata } from "../pipeline/seed.js";
 import type { Services } from "../pipeline/types.js";
@@ -38,7 +38,7 @@ export function registerCustomKinds(services: Services, onError: (error: unknown
   // one after the other, so that each uses the current catalogue
   const look = (group: string, version: string): void => {
     if (group === apiService.group || builtInPriority(group, version)) return;
-    work = work.then(() => settle(services, group, version)).catch(onError);
+    work = work.then(() => syncAPIService(services, group, version)).catch(onError);
   };
   const unfollow = kinds.follow(({ added, removed }) => {
     for (const groupVersion of new Set([...added, ...removed].map((kind) => `${kind.group}/${kind.version}`))) look(...split(groupVersion, "/"));
@@ -74,11 +74,11 @@ function split(text: string, separator: string): [string, string] {
   return [text.slice(0, at), text.slice(at + 1)];
 }
 
-async function settle(services: Services, group: string, version: string): Promise<void> {
+async function syncAPIService(services: Services, group: string, version: string): Promise<void> {
   if (services.kinds.hasVersion(group, version)) return ensure(services, group, version, CUSTOM_PRIORITY, "true");
   const name = `${version}.${group}`;
   const entry = services.store.get(storageKey(apiService, "", name));
-  const { metadata } = entry ? objectOf(entry, apiService) : { metadata: undefined };
+  const { metadata } = entry ? decodeEntry(entry, apiService) : { metadata: undefined };
   if (metadata?.labels?.[AUTOMANAGED] !== "true") return;
   await remove(services, serverContext("kube-apiserver"), { kind: apiService, namespace: "", name, subresource: "" }, { preconditions: { uid: metadata.uid } });
 }
@@ -89,7 +89,7 @@ async function ensure(services: Services, group: string, version: string, priori
   const spec = { ...(group ? { group } : {}), version, groupPriorityMinimum: priority.group, versionPriority: priority.version };
   const key = storageKey(apiService, "", name);
   const entry = services.store.get(key);
-  if (entry) await correct(services, objectOf(entry, apiService), spec);
+  if (entry) await updateAPIService(services, decodeEntry(entry, apiService), spec);
   else await seed(services, key, registration(services, name, spec, managed));
 }
 
@@ -105,7 +105,7 @@ function registration(services: Services, name: string, spec: Record<string, unk
   };
 }
 
-async function correct(services: Services, existing: KubeObject, spec: object): Promise<void> {
+async function updateAPIService(services: Services, existing: KubeObject, spec: object): Promise<void> {
   if (!["true", "onstart"].includes(existing.metadata.labels?.[AUTOMANAGED] ?? "") || semanticEqual(existing.spec, spec)) return;
   const target = { kind: apiService, namespace: "", name: existing.metadata.name as string, subresource: "" };
   await put(services, serverContext("kube-apiserver"), target, { ...existing, spec });

@@ -12,7 +12,7 @@ import { decodeValue, JsonText } from "./decode.js";
 import { DecodeError } from "./errors.js";
 import { NumberText, type ExactJson } from "./json.js";
 import { loadOnce } from "./lazy.js";
-import { wordOf } from "./specials.js";
+import { jsonTypeName } from "./specials.js";
 
 // loaded only for clients that use these formats
 const protobuf = loadOnce(() => import("./protobuf/body.js"));
@@ -32,7 +32,7 @@ interface DecodedBody {
 }
 
 /** The type that the body must have. */
-export interface Expected extends GroupVersionKind {
+export interface ExpectedType extends GroupVersionKind {
   readonly schema: KindSchema;
   /** Other apiVersions that are accepted without conversion. */
   readonly accepts?: readonly string[];
@@ -50,23 +50,23 @@ interface BodyOptions {
 }
 
 /** The expected type for a kind's own resource. */
-export const expectKind = (kind: Kind): Expected => ({ group: kind.group, version: kind.version, kind: kind.kind, schema: kind.schema });
+export const expectKind = (kind: Kind): ExpectedType => ({ group: kind.group, version: kind.version, kind: kind.kind, schema: kind.schema });
 
 const ANONYMOUS = 'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
 /** apiVersion and kind, which are read before the rest; names match in any case. Source: serializer/json SimpleMetaFactory. */
-export function interpret(text: { entries(): readonly (readonly [string, ExactJson])[] | undefined; readonly value: ExactJson }): GroupVersionKind {
+export function interpretTypeMeta(text: { entries(): readonly (readonly [string, ExactJson])[] | undefined; readonly value: ExactJson }): GroupVersionKind {
   const found = { apiVersion: "", kind: "" };
   const fail = (what: string): DecodeError => new DecodeError(`couldn't get version/kind; json parse error: ${what}`);
   const entries = text.entries();
-  if (!entries && text.value !== null) throw fail(`json: cannot unmarshal ${wordOf(text.value, false)} into Go value of type ${ANONYMOUS}`);
+  if (!entries && text.value !== null) throw fail(`json: cannot unmarshal ${jsonTypeName(text.value, false)} into Go value of type ${ANONYMOUS}`);
   let first: DecodeError | undefined;
   for (const [key, value] of entries ?? []) {
     const field =
       key.length === 4 && key.toLowerCase() === "kind" ? "kind" : key.length === 10 && key.toLowerCase() === "apiversion" ? "apiVersion" : undefined;
     if (!field || value === null || value === undefined) continue;
     if (typeof value === "string") found[field] = value;
-    else first ??= fail(`json: cannot unmarshal ${wordOf(value)} into Go struct field .${field} of type string`);
+    else first ??= fail(`json: cannot unmarshal ${jsonTypeName(value)} into Go struct field .${field} of type string`);
   }
   if (first) throw first;
   return { ...groupVersion(found.apiVersion), kind: found.kind };
@@ -92,10 +92,10 @@ const SCHEMES: Readonly<Record<string, string>> = {
 
 export const apiVersionText = (gvk: GroupVersionKind): string => (gvk.group ? `${gvk.group}/${gvk.version}` : gvk.version);
 
-export const NAMELESS: GroupVersionKind = { group: "", version: "", kind: "" };
+export const EMPTY_GVK: GroupVersionKind = { group: "", version: "", kind: "" };
 
 /** The first bytes of a body, for errors. Source: handlers summarizeData. */
-function summary(body: Buffer): string {
+function summarizeBody(body: Buffer): string {
   if (body.length === 0) return "<empty>";
   const max = 30;
   const encoding = body[0] === 0x7b ? "utf8" : "hex";
@@ -106,7 +106,7 @@ function summary(body: Buffer): string {
  * Decodes a body for a create or an update. Throws DecodeError with the complete message of the 400: an unreadable body, a type error, a wrong kind, strict
  * findings (with `strict`), a wrong API version.
  */
-export async function decodeBody(body: Buffer, expected: Expected, options: BodyOptions = {}): Promise<DecodedBody> {
+export async function decodeBody(body: Buffer, expected: ExpectedType, options: BodyOptions = {}): Promise<DecodedBody> {
   let gvk: GroupVersionKind | undefined;
   try {
     const source = options.protobuf ? await protobufSource(body) : options.yaml ? await yamlSource(body) : jsonSource(body);
@@ -115,11 +115,11 @@ export async function decodeBody(body: Buffer, expected: Expected, options: Body
     if (expected.schema.builtIn) {
       gvk = source.gvk(expected);
       if (gvk.version === "") throw missing("apiVersion");
-      decoded = source.decode(schemaOf(gvk, expected), gvk);
-      convertible(gvk, expected);
+      decoded = source.decode(resolveSchema(gvk, expected), gvk);
+      checkConvertible(gvk, expected);
     } else {
       // no expected type fills in missing values
-      const given = source.gvk(NAMELESS);
+      const given = source.gvk(EMPTY_GVK);
       if (given.kind === "") throw missing("Kind");
       gvk = given;
       decoded = source.decode(expected.schema, gvk);
@@ -132,7 +132,7 @@ export async function decodeBody(body: Buffer, expected: Expected, options: Body
     if (accepted || (gvk.group === expected.group && gvk.version === expected.version)) return { object: known.object, strictErrors, gvk };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    if (!gvk) throw new DecodeError(`the object provided is unrecognized (must be of type ${expected.kind}): ${error.message} (${summary(body)})`);
+    if (!gvk) throw new DecodeError(`the object provided is unrecognized (must be of type ${expected.kind}): ${error.message} (${summarizeBody(body)})`);
     throw new DecodeError(`${gvk.kind} in version ${quote(gvk.version)} cannot be handled as a ${expected.kind}: ${error.message}`);
   }
   throw new DecodeError(`the API version in the data (${apiVersionText(gvk)}) does not match the expected API version (${apiVersionText(expected)})`);
@@ -167,7 +167,7 @@ export function jsonSource(body: Buffer): BodySource {
     // Upstream reads the type first, so that step reports the error.
     throw error instanceof DecodeError ? new DecodeError(`couldn't get version/kind; json parse error: ${error.message}`) : error;
   }
-  return { gvk: (expected) => withDefaults(interpret(text), expected), strictErrors: [], decode: (schema) => text.decode(schema) };
+  return { gvk: (expected) => withDefaults(interpretTypeMeta(text), expected), strictErrors: [], decode: (schema) => text.decode(schema) };
 }
 
 export async function yamlSource(body: Buffer): Promise<BodySource> {
@@ -176,13 +176,13 @@ export async function yamlSource(body: Buffer): Promise<BodySource> {
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof NumberText);
   const text = { value: value as ExactJson, entries: () => (isObject ? Object.entries(value as Record<string, ExactJson>) : undefined) };
   return {
-    gvk: (expected) => withDefaults(interpret(text), expected),
+    gvk: (expected) => withDefaults(interpretTypeMeta(text), expected),
     strictErrors: duplicates.length > 0 ? [duplicatesMessage(duplicates)] : [],
     decode: (schema) => decodeValue(schema, value),
   };
 }
 
-function schemaOf(gvk: GroupVersionKind, expected: Expected): KindSchema {
+function resolveSchema(gvk: GroupVersionKind, expected: ExpectedType): KindSchema {
   if (gvk.group === expected.group && gvk.version === expected.version && gvk.kind === expected.kind) return expected.schema;
   const known = schemaOfKind(gvk.group, gvk.version, gvk.kind);
   if (known) return known;
@@ -192,7 +192,7 @@ function schemaOf(gvk: GroupVersionKind, expected: Expected): KindSchema {
 }
 
 /** Kinds can be converted when they share the internal type: the same group (or its successor) and name. */
-function convertible(gvk: GroupVersionKind, expected: Expected): void {
+function checkConvertible(gvk: GroupVersionKind, expected: ExpectedType): void {
   const from = internalPackage(gvk.group);
   // each group once had a Scale of its own
   const same = gvk.kind === expected.kind && (from === internalPackage(expected.group) || from === "extensions" || (gvk.kind === "Scale" && from === "apps"));
@@ -203,17 +203,17 @@ function convertible(gvk: GroupVersionKind, expected: Expected): void {
  * Checks that a patch has not changed the type of a document. Returns "internal" for one without an apiVersion: upstream decodes it into its internal type,
  * whose fields have no JSON names. Throws DecodeError. Source: handlers patcher, runtime.DecodeInto.
  */
-export function checkPatched(value: unknown, expected: Expected): "versioned" | "internal" {
+export function checkPatched(value: unknown, expected: ExpectedType): "versioned" | "internal" {
   // a custom object is accepted with any type here; its validation checks the type
   if (!expected.schema.builtIn) return "versioned";
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  const gvk = interpret({ value: value as ExactJson, entries: () => (isObject ? (Object.entries(value) as [string, ExactJson][]) : undefined) });
+  const gvk = interpretTypeMeta({ value: value as ExactJson, entries: () => (isObject ? (Object.entries(value) as [string, ExactJson][]) : undefined) });
   if (!gvk.version) return "internal";
   const kind = gvk.kind || expected.kind;
   if (gvk.group === expected.group && gvk.version === expected.version && kind === expected.kind) return "versioned";
   if (!gvkType(gvk.group, gvk.version, kind) && !isRetiredVersion(apiVersionText(gvk)))
     throw new DecodeError(`no kind ${quote(kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme "pkg/runtime/scheme.go:111"`);
   // another version of the same group is decoded into the same type
-  convertible({ ...gvk, kind }, expected);
+  checkConvertible({ ...gvk, kind }, expected);
   return "versioned";
 }

@@ -2,7 +2,7 @@ import type { KubeObject } from "../../kinds/object.js";
 import type { KindSchema } from "../../kinds/schema/schema.js";
 import { canonicalCustom } from "./custom.js";
 import { decodeLoosely } from "./decode.js";
-import { tally } from "./plan.js";
+import { fastDecodeState } from "./plan.js";
 
 const NONE: ReadonlySet<unknown> = new Set();
 
@@ -12,12 +12,12 @@ const NONE: ReadonlySet<unknown> = new Set();
  */
 export function canonical(schema: KindSchema, value: unknown, kept: ReadonlySet<unknown> = NONE): unknown {
   if (!schema.builtIn) return canonicalCustom(schema, value as KubeObject, kept);
-  tally.storing = true;
-  tally.kept = kept.size > 0 ? kept : undefined;
+  fastDecodeState.storing = true;
+  fastDecodeState.kept = kept.size > 0 ? kept : undefined;
   try {
     return decodeLoosely(schema, value);
   } finally {
-    tally.storing = false;
-    tally.kept = undefined;
+    fastDecodeState.storing = false;
+    fastDecodeState.kept = undefined;
   }
 }

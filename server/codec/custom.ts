@@ -8,17 +8,17 @@ import { prune } from "../../kinds/apiextensions/objects/prune.js";
 import type { KubeObject, ObjectMeta } from "../../kinds/object.js";
 import type { CustomSchema } from "../../kinds/schema/schema.js";
 import { DecodeError } from "./errors.js";
-import { duplicateFields, keysIn, NumberText, plain, RawText, type ExactJson } from "./json.js";
-import { structDecoder, tally } from "./plan.js";
-import { decodeFast, type Decoded, decodeWithFindings } from "./run.js";
+import { duplicateFields, countKeysDeep, NumberText, toPlainJson, RawText, type ExactJson } from "./json.js";
+import { structDecoder, fastDecodeState } from "./plan.js";
+import { decodeFast, type Decoded, decodeWithErrors } from "./run.js";
 
 const objectMeta = structDecoder("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta");
 
 /** Decodes a parsed value as an object of the schema; unknown fields are dropped and reported. Throws DecodeError. */
-export const decodeCustom = (schema: CustomSchema, value: ExactJson): Decoded => decodeOwn(schema, plain(value) as KubeObject);
+export const decodeCustom = (schema: CustomSchema, value: ExactJson): Decoded => decodeInPlace(schema, toPlainJson(value) as KubeObject);
 
 /** The same for an object that is not shared: it is modified. */
-function decodeOwn({ structural }: CustomSchema, object: KubeObject): Decoded {
+function decodeInPlace({ structural }: CustomSchema, object: KubeObject): Decoded {
   if (typeof object !== "object" || object === null) return { object, strictErrors: [] };
   const strictErrors: string[] = [];
   if (object.metadata !== undefined) {
@@ -38,8 +38,8 @@ function decodeOwn({ structural }: CustomSchema, object: KubeObject): Decoded {
  * the object.
  */
 export function decodeCustomText(schema: CustomSchema, body: { readonly text: string; readonly value: ExactJson; readonly keys: number }): Decoded {
-  const twice = body.keys >= 0 && body.keys === keysIn(body.value) ? [] : duplicateFields(body.text);
-  const { object, strictErrors } = body.keys >= 0 ? decodeOwn(schema, body.value as KubeObject) : decodeCustom(schema, body.value);
+  const twice = body.keys >= 0 && body.keys === countKeysDeep(body.value) ? [] : duplicateFields(body.text);
+  const { object, strictErrors } = body.keys >= 0 ? decodeInPlace(schema, body.value as KubeObject) : decodeCustom(schema, body.value);
   return { object, strictErrors: [...twice, ...strictErrors] };
 }
 
@@ -52,25 +52,25 @@ export function canonicalCustom(_schema: CustomSchema, object: KubeObject, kept:
 /** Drops empty lists and maps of the metadata, as Go does when it writes the struct. */
 function decodeMetadata(given: unknown, path = "metadata"): { readonly metadata: ObjectMeta; readonly strictErrors: readonly string[] } {
   const value = given as ExactJson;
-  const { storing } = tally;
-  tally.storing = true;
+  const { storing } = fastDecodeState;
+  fastDecodeState.storing = true;
   try {
     const metadata = decodeFast(objectMeta, value, false);
-    if (metadata && tally.unknown === 0) return { metadata, strictErrors: [] };
-    const { object, strictErrors } = decodeWithFindings(objectMeta, value, path);
+    if (metadata && fastDecodeState.unknown === 0) return { metadata, strictErrors: [] };
+    const { object, strictErrors } = decodeWithErrors(objectMeta, value, path);
     return { metadata: object as ObjectMeta, strictErrors };
   } finally {
-    tally.storing = storing;
+    fastDecodeState.storing = storing;
   }
 }
 
 /** Sorts keys at all levels, because Go holds custom objects as maps. Returns the same value if they are sorted already. */
-export function inMapOrder<T>(value: T): T {
+export function withSortedKeys<T>(value: T): T {
   if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText) return value;
   if (Array.isArray(value)) {
     let items: unknown[] | undefined;
     for (let i = 0; i < value.length; i++) {
-      const item = inMapOrder(value[i]);
+      const item = withSortedKeys(value[i]);
       if (item === value[i]) continue;
       items ??= [...value];
       items[i] = item;
@@ -81,7 +81,7 @@ export function inMapOrder<T>(value: T): T {
     let out: T | undefined;
     for (const key in value) {
       if (typeof value[key] !== "object") continue;
-      const item = inMapOrder(value[key]);
+      const item = withSortedKeys(value[key]);
       if (item === value[key]) continue;
       out ??= { ...value };
       define(out as Record<string, unknown>, key, item);
@@ -89,7 +89,7 @@ export function inMapOrder<T>(value: T): T {
     return out ?? value;
   }
   const out: Record<string, unknown> = {};
-  for (const key of Object.keys(value).sort()) define(out, key, inMapOrder((value as Record<string, unknown>)[key]));
+  for (const key of Object.keys(value).sort()) define(out, key, withSortedKeys((value as Record<string, unknown>)[key]));
   return out as T;
 }
 

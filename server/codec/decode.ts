@@ -3,9 +3,9 @@ import type { KubeObject } from "../../kinds/object.js";
 import { type BuiltInSchema, compiled, type KindSchema } from "../../kinds/schema/schema.js";
 import { compact, RawText } from "../../apimachinery/exact.js";
 import { decodeCustom, decodeCustomText } from "./custom.js";
-import { JsonEntries, keysIn, parseExactly, plain, countJsonKeys, type ExactJson } from "./json.js";
-import { structDecoder, tally } from "./plan.js";
-import { decodeFast, type Decoded, decodeWithFindings } from "./run.js";
+import { JsonEntries, countKeysDeep, parseExactly, toPlainJson, countJsonKeys, type ExactJson } from "./json.js";
+import { structDecoder, fastDecodeState } from "./plan.js";
+import { decodeFast, type Decoded, decodeWithErrors } from "./run.js";
 
 export type { Decoded } from "./run.js";
 
@@ -22,7 +22,7 @@ export function decodeValue(schema: KindSchema, value: unknown): Decoded {
   if (!schema.builtIn) return decodeCustom(schema, value as ExactJson);
   const decoder = decoderFor(schema);
   const object = decodeFast(decoder, value as ExactJson, false);
-  if (object === undefined || tally.unknown > 0) return decodeWithFindings(decoder, value as ExactJson);
+  if (object === undefined || fastDecodeState.unknown > 0) return decodeWithErrors(decoder, value as ExactJson);
   return { object: object as KubeObject, strictErrors: [] };
 }
 
@@ -30,7 +30,7 @@ export function decodeValue(schema: KindSchema, value: unknown): Decoded {
 export function decodeLoosely(schema: KindSchema, value: unknown): KubeObject {
   if (!schema.builtIn) return decodeCustom(schema, value as ExactJson).object;
   const decoder = decoderFor(schema);
-  return (decodeFast(decoder, value as ExactJson, false) ?? decodeWithFindings(decoder, value as ExactJson).object) as KubeObject;
+  return (decodeFast(decoder, value as ExactJson, false) ?? decodeWithErrors(decoder, value as ExactJson).object) as KubeObject;
 }
 
 /** JSON text, parsed once: with JSON.parse where this loses nothing. */
@@ -60,11 +60,11 @@ export class JsonText {
     const decoder = decoderFor(schema);
     if (this.keys >= 0) {
       const object = decodeFast(decoder, this.value, true);
-      if (object !== undefined && tally.unknown === 0 && tally.keys === this.keys) return { object: object as KubeObject, strictErrors: [] };
+      if (object !== undefined && fastDecodeState.unknown === 0 && fastDecodeState.keys === this.keys) return { object: object as KubeObject, strictErrors: [] };
       // if the numbers of keys are equal, there are no duplicate keys
-      return decodeWithFindings(decoder, keysIn(this.value) === this.keys ? this.value : parseExactly(this.text));
+      return decodeWithErrors(decoder, countKeysDeep(this.value) === this.keys ? this.value : parseExactly(this.text));
     }
-    return decodeWithFindings(decoder, this.value);
+    return decodeWithErrors(decoder, this.value);
   }
 
   /** The entries of the top-level object in order, duplicates included; undefined when it is not an object. */
@@ -75,7 +75,7 @@ export class JsonText {
 
   /** The value as plain JSON; of duplicate keys the last one counts. */
   plain(): unknown {
-    return this.keys >= 0 ? this.value : plain(this.value);
+    return this.keys >= 0 ? this.value : toPlainJson(this.value);
   }
 }
 
@@ -88,7 +88,7 @@ export function rawJson(text: string): unknown {
 /** The object in stored text, including the parts that JSON.parse would lose. */
 export function decodeExact(text: string, schema: KindSchema): KubeObject {
   const value = parseExactly(text);
-  return schema.builtIn ? decodeLoosely(schema, value) : (plain(value) as KubeObject);
+  return schema.builtIn ? decodeLoosely(schema, value) : (toPlainJson(value) as KubeObject);
 }
 
 /** Decodes JSON text or bytes. Throws DecodeError with Go's messages for syntax errors and type errors. */

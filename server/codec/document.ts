@@ -1,6 +1,6 @@
 import { quote } from "../../apimachinery/field.js";
 import type { BuiltInSchema } from "../../kinds/schema/schema.js";
-import { apiVersionText, type GroupVersionKind, jsonSource, NAMELESS, yamlSource } from "./body.js";
+import { apiVersionText, type GroupVersionKind, jsonSource, EMPTY_GVK, yamlSource } from "./body.js";
 import { DecodeError } from "./errors.js";
 import type { Decoded } from "./run.js";
 
@@ -15,7 +15,7 @@ interface ConfigDocument {
 /** Throws DecodeError. */
 export async function readDocument(text: string): Promise<ConfigDocument> {
   const source = text.trimStart().startsWith("{") ? jsonSource(Buffer.from(text)) : await yamlSource(Buffer.from(text));
-  const gvk = source.gvk(NAMELESS);
+  const gvk = source.gvk(EMPTY_GVK);
   return {
     gvk,
     decode(schema) {

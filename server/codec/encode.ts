@@ -25,7 +25,7 @@ export function encodeStored(object: object): Buffer {
 
 const prefixes = new Map<string, Buffer>();
 
-function prefixOf(apiVersion: string, kind: string): Buffer {
+function typeMetaPrefix(apiVersion: string, kind: string): Buffer {
   const id = `${apiVersion} ${kind}`;
   let prefix = prefixes.get(id);
   if (!prefix) {
@@ -39,7 +39,7 @@ function prefixOf(apiVersion: string, kind: string): Buffer {
 
 /** Puts `{"kind":"Pod","apiVersion":"v1",` before the stored bytes of built-in kinds. Custom objects have these fields in the order of maps. */
 export function withTypeMeta(bytes: Buffer, apiVersion: string, kind: string): Buffer {
-  const prefix = prefixOf(apiVersion, kind);
+  const prefix = typeMetaPrefix(apiVersion, kind);
   const empty = bytes.length <= 2;
   const out = Buffer.allocUnsafe(prefix.length + bytes.length + (empty ? -1 : 0));
   prefix.copy(out);
@@ -67,7 +67,7 @@ const END = Buffer.from("]}\n");
  * with a newline.
  */
 export const listFrame = (apiVersion: string, listKind: string, metadata: object): ListFrame => ({
-  head: Buffer.concat([prefixOf(apiVersion, listKind), Buffer.from(`,"metadata":${stringify(metadata)},"items":[`)]),
+  head: Buffer.concat([typeMetaPrefix(apiVersion, listKind), Buffer.from(`,"metadata":${stringify(metadata)},"items":[`)]),
   separator: COMMA,
   tail: END,
 });

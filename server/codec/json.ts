@@ -179,7 +179,7 @@ class JsonScanner {
   }
 }
 
-function objectOf(entries: [string, ExactJson][]): ExactJson {
+function objectFromEntries(entries: [string, ExactJson][]): ExactJson {
   // fromEntries defines own properties, so "__proto__" is an ordinary key.
   const object: { [key: string]: ExactJson } = Object.fromEntries(entries);
   let i = 0;
@@ -205,7 +205,7 @@ export function parseExactly(text: string): ExactJson {
     scan.at++;
     const depth = open.length + 1;
     if (depth > WALKED_DEPTH) place(depth === WALKED_DEPTH + 1 ? new RawText(compact(text.slice(start, scan.at))) : null);
-    else place(entries ? objectOf(entries) : items);
+    else place(entries ? objectFromEntries(entries) : items);
   };
   const key = (top: JsonContainer): void => {
     scan.space();
@@ -257,7 +257,7 @@ export function parseJson(text: string): unknown {
   } catch {
     // Go has another message for this
   }
-  return plain(parseExactly(text));
+  return toPlainJson(parseExactly(text));
 }
 
 /**
@@ -265,15 +265,15 @@ export function parseJson(text: string): unknown {
  * JSON patch stay text until the patched document is decoded.
  */
 export function parsePatch(text: string): unknown {
-  return /\d[.eE]|\d{16}/.test(text) ? plain(parseExactly(text), (number) => String(numberOf(number)) !== number.text) : parseJson(text);
+  return /\d[.eE]|\d{16}/.test(text) ? toPlainJson(parseExactly(text), (number) => String(toGoNumber(number)) !== number.text) : parseJson(text);
 }
 
 /** The first number in a patch that is too large for a float; Go refuses it for a value of any type. */
-export function beyondFloats(value: unknown): string | undefined {
+export function findFloatOverflow(value: unknown): string | undefined {
   if (value instanceof NumberText) return Number.isFinite(value.value) ? undefined : value.text;
   if (typeof value !== "object" || value === null || value instanceof RawText) return undefined;
   for (const item of Object.values(value)) {
-    const found = beyondFloats(item);
+    const found = findFloatOverflow(item);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -307,27 +307,27 @@ function tooDeep(text: string): boolean {
 const INT64 = 2n ** 63n;
 
 /** A number as Go's `interface{}` holds it: an exact int64 if it is one, otherwise a float. */
-export function numberOf({ value, whole }: NumberText): number | bigint {
+export function toGoNumber({ value, whole }: NumberText): number | bigint {
   return whole === undefined || Number.isSafeInteger(value) || whole < -INT64 || whole >= INT64 ? value : whole;
 }
 
 /** An exact value as JSON.parse would return it, except for large integers, numbers for which `keep` returns true, and values that are nested too deep. */
-export function plain(value: ExactJson, keep?: (number: NumberText) => boolean): unknown {
+export function toPlainJson(value: ExactJson, keep?: (number: NumberText) => boolean): unknown {
   if (value === null || typeof value !== "object" || value instanceof RawText) return value;
-  if (value instanceof NumberText) return keep?.(value) ? value : numberOf(value);
-  if (Array.isArray(value)) return value.map((item) => plain(item, keep));
-  if (value instanceof JsonEntries) return Object.fromEntries(value.list.map(([key, item]) => [key, plain(item, keep)]));
+  if (value instanceof NumberText) return keep?.(value) ? value : toGoNumber(value);
+  if (Array.isArray(value)) return value.map((item) => toPlainJson(item, keep));
+  if (value instanceof JsonEntries) return Object.fromEntries(value.list.map(([key, item]) => [key, toPlainJson(item, keep)]));
   const out: Record<string, unknown> = {};
-  for (const key in value) define(out, key, plain(value[key] as ExactJson, keep));
+  for (const key in value) define(out, key, toPlainJson(value[key] as ExactJson, keep));
   return out;
 }
 
 /** The number of keys at all levels of a value. */
-export function keysIn(value: unknown): number {
+export function countKeysDeep(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;
   let count = 0;
-  if (Array.isArray(value)) for (const item of value) count += keysIn(item);
-  else for (const key in value) count += 1 + keysIn((value as Record<string, unknown>)[key]);
+  if (Array.isArray(value)) for (const item of value) count += countKeysDeep(item);
+  else for (const key in value) count += 1 + countKeysDeep((value as Record<string, unknown>)[key]);
   return count;
 }
 
@@ -337,7 +337,7 @@ export function keysIn(value: unknown): number {
  */
 export function duplicateFields(text: string, value?: unknown): string[] {
   const keys = countJsonKeys(text);
-  if (keys >= 0 && keys === keysIn(value ?? JSON.parse(text))) return [];
+  if (keys >= 0 && keys === countKeysDeep(value ?? JSON.parse(text))) return [];
   const found = new Set<string>();
   const walk = (value: ExactJson, path: string): void => {
     if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawText) return;
@@ -354,8 +354,8 @@ export function duplicateFields(text: string, value?: unknown): string[] {
     }
   };
   walk(parseExactly(text), "");
-  return [...found].slice(0, MAX_FINDINGS);
+  return [...found].slice(0, MAX_STRICT_ERRORS);
 }
 
 /** Go collects no more findings than this. */
-const MAX_FINDINGS = 100;
+const MAX_STRICT_ERRORS = 100;

@@ -1,15 +1,15 @@
 /** The parsed body of a patch, cached because a patch may be applied several times: its decision can be repeated. */
 import { duplicateFields, parsePatch } from "./json.js";
 
-const textOf = (body: Uint8Array): string => Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString("utf8");
+const decodeUtf8 = (body: Uint8Array): string => Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString("utf8");
 
 /** Caches the result or the error for each body. The body and the result must not be modified. */
-function once<T>(read: (text: string, body: Uint8Array) => T): (body: Uint8Array) => T {
+function memoizeByBody<T>(read: (text: string, body: Uint8Array) => T): (body: Uint8Array) => T {
   const known = new WeakMap<Uint8Array, () => T>();
   return (body) => {
     let outcome = known.get(body);
     if (!outcome) {
-      outcome = attempt(() => read(textOf(body), body));
+      outcome = attempt(() => read(decodeUtf8(body), body));
       known.set(body, outcome);
     }
     return outcome();
@@ -28,7 +28,7 @@ function attempt<T>(read: () => T): () => T {
 }
 
 /** The parsed patch. Throws DecodeError. */
-export const patchOf = once((text) => parsePatch(text));
+export const parsePatchBody = memoizeByBody((text) => parsePatch(text));
 
 /** The duplicate fields of a patch. Throws DecodeError. */
-export const duplicatesOf = once((text, body) => duplicateFields(text, patchOf(body)));
+export const findDuplicateFields = memoizeByBody((text, body) => duplicateFields(text, parsePatchBody(body)));

@@ -7,7 +7,7 @@ import { define } from "../../apimachinery/exact.js";
 import { bareName, goType, isStoredAsJson, mustStruct } from "../../kinds/schema/index.js";
 import type { FieldFact, GoSpecial, TypeRef } from "../../kinds/schema/types.js";
 import { JsonEntries, NumberText, RawText, type ExactJson } from "./json.js";
-import { canonicalBase64, READERS, ValueRefusal, SPECIAL_ZERO, wordOf } from "./specials.js";
+import { canonicalBase64, READERS, InvalidSpecialValue, SPECIAL_ZERO, jsonTypeName } from "./specials.js";
 import { DecodeTracker } from "./track.js";
 
 /** Thrown in blind mode for a value of the wrong type. */
@@ -17,7 +17,7 @@ export const RETRY = new Error("decode again with a track");
  * The counts of the current blind run. Runs are synchronous and not nested, so no two of them share these variables.
  * `keys` counts keys (only when `counting`), `unknown` the unknown ones. `storing`: the result will be stored.
  */
-export const tally: { counting: boolean; keys: number; unknown: number; storing: boolean; kept: ReadonlySet<unknown> | undefined } = {
+export const fastDecodeState: { counting: boolean; keys: number; unknown: number; storing: boolean; kept: ReadonlySet<unknown> | undefined } = {
   counting: false,
   keys: 0,
   unknown: 0,
@@ -53,23 +53,23 @@ interface StructPlan {
 /** The number of slots that fit into the bits of a number. */
 const BITS = 32;
 
-const alwaysOf = (slots: readonly FieldSlot[]): number | undefined =>
+const requiredSlotMask = (slots: readonly FieldSlot[]): number | undefined =>
   slots.length > BITS ? undefined : slots.reduce((bits, { write }, i) => (write === "always" ? bits | (1 << i) : bits), 0);
 
 const plans = new Map<string, StructPlan>();
 
-function planOf(name: string): StructPlan {
+function getStructPlan(name: string): StructPlan {
   let plan = plans.get(name);
   if (!plan) {
     const fact = mustStruct(name);
-    const slots = fact.fields.map((field) => slotOf(field, isStoredAsJson(name)));
-    plan = { go: fact.go, type: goType({ k: "struct", name }), slots, index: new Map(slots.map((slot, i) => [slot.name, i])), always: alwaysOf(slots) };
+    const slots = fact.fields.map((field) => compileSlot(field, isStoredAsJson(name)));
+    plan = { go: fact.go, type: goType({ k: "struct", name }), slots, index: new Map(slots.map((slot, i) => [slot.name, i])), always: requiredSlotMask(slots) };
     plans.set(name, plan);
   }
   return plan;
 }
 
-function slotOf(field: FieldFact, keepsEmpty: boolean): FieldSlot {
+function compileSlot(field: FieldFact, keepsEmpty: boolean): FieldSlot {
   const { type } = field;
   const collection = type.k === "list" || type.k === "map";
   const nothing = () => null;
@@ -83,15 +83,15 @@ function slotOf(field: FieldFact, keepsEmpty: boolean): FieldSlot {
   return {
     name: field.name,
     field,
-    decode: decoderOf(type, keepsEmpty && write === "always"),
+    decode: compileDecoder(type, keepsEmpty && write === "always"),
     write,
-    zero: field.pointer || collection ? nothing : zeroOf(type),
+    zero: field.pointer || collection ? nothing : zeroValueFactory(type),
     context: [...embedded, field.name],
   };
 }
 
 /** The value that Go writes for an unset field; a new object every time. */
-function zeroOf(type: TypeRef): () => unknown {
+function zeroValueFactory(type: TypeRef): () => unknown {
   if (type.ptr) return () => null;
   switch (type.k) {
     case "scalar": {
@@ -103,7 +103,7 @@ function zeroOf(type: TypeRef): () => unknown {
       return () => zero;
     }
     case "struct":
-      return () => decodeStruct(planOf(type.name), {}, undefined);
+      return () => decodeStruct(getStructPlan(type.name), {}, undefined);
     default:
       // A slice that is a protobuf message of its own is read from storage as empty, not as missing.
       return type.k === "list" && type.message ? () => [] : () => null;
@@ -114,7 +114,7 @@ function zeroOf(type: TypeRef): () => unknown {
 export function structDecoder(name: string): Decoder {
   let plan: StructPlan | undefined;
   return (value, track) => {
-    plan ??= planOf(name);
+    plan ??= getStructPlan(name);
     return decodeStruct(plan, value, track);
   };
 }
@@ -123,7 +123,7 @@ export function structDecoder(name: string): Decoder {
  * Empty lists and maps stay until the object is stored, because defaults, validation, errors and field managers distinguish them from missing ones. Storage
  * drops them, unless it `keepsEmpty`.
  */
-function decoderOf(type: TypeRef, keepsEmpty: boolean): Decoder {
+function compileDecoder(type: TypeRef, keepsEmpty: boolean): Decoder {
   switch (type.k) {
     case "scalar":
       return scalarDecoder(type);
@@ -139,9 +139,9 @@ function decoderOf(type: TypeRef, keepsEmpty: boolean): Decoder {
 }
 
 /** Handles a value of the wrong type: blind runs end, tracked ones record the error and ignore the value. */
-function wrong(value: ExactJson, type: string, track: DecodeTracker | undefined, withNumber = false): undefined {
+function typeMismatch(value: ExactJson, type: string, track: DecodeTracker | undefined, withNumber = false): undefined {
   if (!track) throw RETRY;
-  track.mismatch(wordOf(value, withNumber), type);
+  track.mismatch(jsonTypeName(value, withNumber), type);
   return undefined;
 }
 
@@ -156,14 +156,14 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
   const go = goType(type);
   switch (type.name) {
     case "string":
-      return (value, track) => (typeof value === "string" ? value : value === null ? undefined : wrong(value, go, track));
+      return (value, track) => (typeof value === "string" ? value : value === null ? undefined : typeMismatch(value, go, track));
     case "bool":
-      return (value, track) => (typeof value === "boolean" ? value : value === null ? undefined : wrong(value, go, track));
+      return (value, track) => (typeof value === "boolean" ? value : value === null ? undefined : typeMismatch(value, go, track));
     case "float64":
       return (value, track) => {
         if (typeof value === "number" || typeof value === "bigint") return Number(value);
         if (value instanceof NumberText && Number.isFinite(value.value)) return value.value;
-        return value === null ? undefined : wrong(value, go, track, true);
+        return value === null ? undefined : typeMismatch(value, go, track, true);
       };
     case "bytes":
       return bytesDecoder(go);
@@ -179,7 +179,7 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
         if (typeof exact === "bigint") {
           if (exact >= low && exact <= high) return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact;
         }
-        return wrong(value, go, track, true);
+        return typeMismatch(value, go, track, true);
       };
     }
   }
@@ -198,18 +198,18 @@ function bytesDecoder(go: string): Decoder {
     if (value === null) return undefined;
     // Go reads a list of numbers as bytes
     if (Array.isArray(value)) return Buffer.from(value.map((item) => (byte(item, track) as number | undefined) ?? 0)).toString("base64");
-    return wrong(value, go, track);
+    return typeMismatch(value, go, track);
   };
 }
 
 function listDecoder(type: TypeRef & { k: "list" }, keepsEmpty: boolean): Decoder {
-  const item = decoderOf(type.of, false);
-  const zero = zeroOf(type.of);
+  const item = compileDecoder(type.of, false);
+  const zero = zeroValueFactory(type.of);
   const go = goType(type);
   return (value, track) => {
-    if (!Array.isArray(value)) return value === null ? undefined : wrong(value, go, track);
+    if (!Array.isArray(value)) return value === null ? undefined : typeMismatch(value, go, track);
     const n = value.length;
-    if (n === 0 && !keepsEmpty && !type.message && tally.storing) return undefined;
+    if (n === 0 && !keepsEmpty && !type.message && fastDecodeState.storing) return undefined;
     const out: unknown[] = new Array(n);
     const path = track?.path;
     for (let i = 0; i < n; i++) {
@@ -223,26 +223,26 @@ function listDecoder(type: TypeRef & { k: "list" }, keepsEmpty: boolean): Decode
 }
 
 function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder {
-  const item = decoderOf(type.of, false);
+  const item = compileDecoder(type.of, false);
   // a protobuf map entry without bytes is read as empty bytes, not as missing
-  const zero = type.of.k === "scalar" && type.of.name === "bytes" ? () => "" : zeroOf(type.of);
+  const zero = type.of.k === "scalar" && type.of.name === "bytes" ? () => "" : zeroValueFactory(type.of);
   const go = goType(type);
   return (value, track) => {
     if (value === null) return undefined;
-    if (isNoObject(value)) return wrong(value, go, track);
+    if (isNoObject(value)) return typeMismatch(value, go, track);
     if (value instanceof JsonEntries && !track) throw RETRY;
     const entries = value instanceof JsonEntries ? value.list : undefined;
     const found = entries ? new Map(entries) : undefined;
     const keys = found ? [...found.keys()] : Object.keys(value);
-    if (tally.counting) tally.keys += keys.length;
-    if (keys.length === 0 && !keepsEmpty && tally.storing) return undefined;
+    if (fastDecodeState.counting) fastDecodeState.keys += keys.length;
+    if (keys.length === 0 && !keepsEmpty && fastDecodeState.storing) return undefined;
     const out: Record<string, unknown> = {};
     if (track) {
       // Findings have the order of the text, entries the order of the keys.
       const path = track.path;
       const read = new Map<string, unknown>();
       for (const [key, each] of entries ?? Object.entries(value as Record<string, ExactJson>)) {
-        if (read.has(key)) track.finding("duplicate field", key);
+        if (read.has(key)) track.addStrictError("duplicate field", key);
         track.path = track.path ? `${path}.${key}` : key;
         read.set(key, item(each, track));
         track.path = path;
@@ -273,7 +273,7 @@ function countKeys(value: unknown): void {
   if (Array.isArray(value)) for (const item of value) countKeys(item);
   else
     for (const key in value) {
-      tally.keys++;
+      fastDecodeState.keys++;
       countKeys((value as Record<string, unknown>)[key]);
     }
 }
@@ -283,9 +283,9 @@ function specialDecoder(name: GoSpecial): Decoder {
   const read = READERS[name as keyof typeof READERS];
   return (value, track) => {
     if (value === null) return undefined;
-    if (tally.counting && typeof value === "object") countKeys(value);
+    if (fastDecodeState.counting && typeof value === "object") countKeys(value);
     const out = read(value);
-    if (!(out instanceof ValueRefusal)) return out;
+    if (!(out instanceof InvalidSpecialValue)) return out;
     if (!track) throw RETRY;
     return track.abort(out.why);
   };
@@ -301,9 +301,9 @@ function schemaOrDecoder(name: GoSpecial): Decoder {
   const strings = listDecoder({ k: "list", of: { k: "scalar", name: "string" } }, false);
   const inner = (decode: Decoder, value: ExactJson, track: DecodeTracker | undefined): unknown => {
     if (!track) {
-      const { unknown } = tally;
+      const { unknown } = fastDecodeState;
       const out = decode(value, undefined);
-      tally.unknown = unknown;
+      fastDecodeState.unknown = unknown;
       return out;
     }
     const own = new DecodeTracker();
@@ -314,7 +314,7 @@ function schemaOrDecoder(name: GoSpecial): Decoder {
   return (value, track) => {
     if (name === "JSONSchemaPropsOrBool") {
       if (typeof value === "boolean") return value;
-      if (wordOf(value) === "object" && value !== null) return inner(schema, value, track);
+      if (jsonTypeName(value) === "object" && value !== null) return inner(schema, value, track);
       if (!track) throw RETRY;
       return track.abort("boolean or JSON schema expected");
     }
@@ -326,7 +326,7 @@ function schemaOrDecoder(name: GoSpecial): Decoder {
 
 function decodeStruct(plan: StructPlan, value: ExactJson, track: DecodeTracker | undefined): unknown {
   if (value === null) return undefined;
-  if (isNoObject(value)) return wrong(value, plan.type, track);
+  if (isNoObject(value)) return typeMismatch(value, plan.type, track);
   if (value instanceof JsonEntries && !track) throw RETRY;
   const { slots, index, always } = plan;
   const read: unknown[] = new Array(slots.length);
@@ -336,13 +336,13 @@ function decodeStruct(plan: StructPlan, value: ExactJson, track: DecodeTracker |
     for (const key in value) {
       const each = (value as Record<string, ExactJson>)[key];
       if (each === undefined) continue;
-      if (tally.counting) tally.keys++;
+      if (fastDecodeState.counting) fastDecodeState.keys++;
       const i = index.get(key);
       if (i === undefined) {
-        tally.unknown++;
+        fastDecodeState.unknown++;
         continue;
       }
-      read[i] = tally.kept?.has(each) ? each : slots[i].decode(each, undefined);
+      read[i] = fastDecodeState.kept?.has(each) ? each : slots[i].decode(each, undefined);
       due |= 1 << i;
     }
   const out: Record<string, unknown> = {};
@@ -370,12 +370,12 @@ function trackedFields(plan: StructPlan, value: object, track: DecodeTracker, re
     if (each === undefined) continue;
     const i = index.get(key);
     if (i === undefined) {
-      track.finding("unknown field", key);
+      track.addStrictError("unknown field", key);
       continue;
     }
     const slot = slots[i];
     const before = given.get(i);
-    if (before !== undefined) track.finding("duplicate field", key);
+    if (before !== undefined) track.addStrictError("duplicate field", key);
     track.path = path ? `${path}.${key}` : key;
     track.struct = plan.go;
     track.fields = [...fields, ...slot.context];
@@ -410,7 +410,7 @@ function overlay(type: TypeRef, pointer: boolean | undefined, first: ExactJson, 
   if (type.k === "map") return { ...first, ...second };
   if (type.k !== "struct") return second;
   const out: { [key: string]: ExactJson } = { ...first };
-  const { slots, index } = planOf(type.name);
+  const { slots, index } = getStructPlan(type.name);
   for (const [key, value] of Object.entries(second)) {
     const slot = slots[index.get(key) ?? -1];
     define(out, key, slot && key in first ? overlay(slot.field.type, slot.field.pointer, first[key], value) : value);

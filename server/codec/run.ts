@@ -2,7 +2,7 @@
 import type { KubeObject } from "../../kinds/object.js";
 import { DecodeError } from "./errors.js";
 import type { ExactJson } from "./json.js";
-import { type Decoder, RETRY, tally } from "./plan.js";
+import { type Decoder, RETRY, fastDecodeState } from "./plan.js";
 import { DecodeTracker } from "./track.js";
 
 /** The canonical object, and the errors of strict decoding, with upstream's text and order. */
@@ -12,7 +12,7 @@ export interface Decoded {
 }
 
 /** Decodes slowly and records all errors. `path` is that of the value. */
-export function decodeWithFindings(decoder: Decoder, value: ExactJson, path = ""): Decoded {
+export function decodeWithErrors(decoder: Decoder, value: ExactJson, path = ""): Decoded {
   const track = new DecodeTracker();
   track.path = path;
   const object = decoder(value, track);
@@ -22,15 +22,15 @@ export function decodeWithFindings(decoder: Decoder, value: ExactJson, path = ""
 
 /** Decodes in blind mode; undefined when a tracked run is needed. */
 export function decodeFast(decoder: Decoder, value: ExactJson, counting: boolean): unknown {
-  tally.counting = counting;
-  tally.keys = 0;
-  tally.unknown = 0;
+  fastDecodeState.counting = counting;
+  fastDecodeState.keys = 0;
+  fastDecodeState.unknown = 0;
   try {
     return decoder(value, undefined);
   } catch (error) {
     if (error === RETRY) return undefined;
     throw error;
   } finally {
-    tally.counting = false;
+    fastDecodeState.counting = false;
   }
 }

@@ -2,10 +2,10 @@
  * Reads JSON texts that are much alike, such as the pods of one Deployment. A part that has the same bytes as in the text before is not read again: both values
  * share it. For pods, this takes half of the time of JSON.parse, and less than a third of the memory. The values must not be modified.
  */
-import { type ObjectMaker, makerOf, objectOf } from "./shapes.js";
+import { type ObjectFactory, compileObjectFactory, objectFromKeys } from "./shapes.js";
 
 /** A value of the last text. It is overwritten by the value at the same place of the next one. */
-class Part {
+class ParsedValueNode {
   value: unknown;
   /** The number of its bytes. */
   length = 0;
@@ -15,39 +15,39 @@ class Part {
   readonly keys: string[] = [];
   readonly keyLengths: number[] = [];
   /** The members of an object, or the items of a list, and their values. One byte separates each from the next. */
-  readonly parts: Part[] = [];
+  readonly parts: ParsedValueNode[] = [];
   readonly values: unknown[] = [];
   /** How many objects in a row had these keys. */
   repeats = 0;
-  make: ObjectMaker | undefined;
+  make: ObjectFactory | undefined;
 }
 
 /** From this many objects with the same keys on, it is worth making a function for them. */
-const OFTEN = 16;
+const FACTORY_THRESHOLD = 16;
 /** The number of strings that are remembered. */
-const RECENT = 251;
+const STRING_CACHE_SIZE = 251;
 
 const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [...'"\\,:[]{}'].map((sign) => sign.charCodeAt(0));
 
-const wordsOf = ({ buffer, byteOffset, length }: Buffer): DataView => new DataView(buffer, byteOffset, length);
+const toDataView = ({ buffer, byteOffset, length }: Buffer): DataView => new DataView(buffer, byteOffset, length);
 
-export class SimilarTexts {
+export class IncrementalJsonParser {
   #before: Buffer = Buffer.alloc(0);
-  #whole = new Part();
+  #whole = new ParsedValueNode();
   #bytes: Buffer = this.#before;
   #at = 0;
   /** The same two texts, to compare several bytes at a time. */
-  #wordsBefore = wordsOf(this.#before);
+  #wordsBefore = toDataView(this.#before);
   #words = this.#wordsBefore;
   /** Up to the place `#sameUntil`, the bytes are those of the text before, where they stand `#shift` places later. */
   #shift = 0;
   #sameUntil = -1;
-  readonly #recent = new Array<string>(RECENT).fill("");
+  readonly #recent = new Array<string>(STRING_CACHE_SIZE).fill("");
 
   /** The same result as that of JSON.parse, and the same errors. */
   parse(bytes: Buffer): unknown {
     this.#bytes = bytes;
-    this.#words = wordsOf(bytes);
+    this.#words = toDataView(bytes);
     this.#at = 0;
     this.#sameUntil = -1;
     try {
@@ -57,14 +57,14 @@ export class SimilarTexts {
       this.#wordsBefore = this.#words;
       return this.#whole.value;
     } catch {
-      this.#whole = new Part();
+      this.#whole = new ParsedValueNode();
       // white space, nesting that is too deep for this reader, or no JSON
       return JSON.parse(bytes.toString());
     }
   }
 
   /** Reads the next value, which is new, into the part at the same place of the text before, where that begins at `from`. */
-  #value(part: Part, from: number): void {
+  #value(part: ParsedValueNode, from: number): void {
     const start = this.#at;
     const first = this.#bytes[start];
     if (first !== part.first) {
@@ -78,7 +78,7 @@ export class SimilarTexts {
     part.length = this.#at - start;
   }
 
-  #list(list: Part, start: number): unknown[] {
+  #list(list: ParsedValueNode, start: number): unknown[] {
     let count = 0;
     this.#at++;
     for (let from = start; this.#bytes[this.#at] !== CLOSE_LIST; count++) {
@@ -90,7 +90,7 @@ export class SimilarTexts {
     return list.values.slice();
   }
 
-  #object(object: Part, start: number): object {
+  #object(object: ParsedValueNode, start: number): object {
     const { keys, keyLengths, parts, values } = object;
     const known = parts.length;
     let isAlike = true;
@@ -110,11 +110,11 @@ export class SimilarTexts {
     if (count < known) shorten(object, count);
     object.repeats = isAlike && count === known ? object.repeats + 1 : 0;
     if (object.repeats === 0) object.make = undefined;
-    else if (object.repeats === OFTEN) object.make = makerOf(keys);
-    return object.make ? object.make(values) : objectOf(keys, values);
+    else if (object.repeats === FACTORY_THRESHOLD) object.make = compileObjectFactory(keys);
+    return object.make ? object.make(values) : objectFromKeys(keys, values);
   }
 
-  #key({ keys, keyLengths }: Part, index: number): void {
+  #key({ keys, keyLengths }: ParsedValueNode, index: number): void {
     const start = this.#at;
     if (this.#bytes[start] !== QUOTE) throw new SyntaxError("no key");
     keys[index] = this.#scalar() as string;
@@ -123,8 +123,8 @@ export class SimilarTexts {
   }
 
   /** Reads a member or an item. Returns where the next one begins in the text before. */
-  #member({ parts, values }: Part, index: number, from: number): number {
-    if (index === parts.length) parts.push(new Part());
+  #member({ parts, values }: ParsedValueNode, index: number, from: number): number {
+    if (index === parts.length) parts.push(new ParsedValueNode());
     const part = parts[index];
     const { length } = part;
     if (length > 0 && this.#repeats(from, length)) this.#at += length;
@@ -164,7 +164,7 @@ export class SimilarTexts {
         hash = (hash * 31 + byte) & 0xffffff;
       if (bytes[end] === QUOTE) {
         this.#at = end + 1;
-        return this.#ascii(start + 1, end, hash % RECENT);
+        return this.#ascii(start + 1, end, hash % STRING_CACHE_SIZE);
       }
       for (; bytes[end] !== QUOTE; end += bytes[end] === BACKSLASH ? 2 : 1) if (end >= bytes.length) throw new SyntaxError("no end of the string");
       end++;
@@ -188,6 +188,6 @@ export class SimilarTexts {
   }
 }
 
-function shorten({ keys, keyLengths, parts, values }: Part, count: number): void {
+function shorten({ keys, keyLengths, parts, values }: ParsedValueNode, count: number): void {
   for (const list of [keys, keyLengths, parts, values]) if (list.length > count) list.length = count;
 }

@@ -4,16 +4,16 @@ import { define, exactText } from "../../apimachinery/exact.js";
 import { canonicalQuantity } from "../../apimachinery/quantity.js";
 import type { GoSpecial } from "../../kinds/schema/types.js";
 import { canonicalMicroTime, canonicalTime, formatDuration, parseDuration } from "../../kinds/time.js";
-import { JsonEntries, NumberText, plain, RawText, type ExactJson } from "./json.js";
+import { JsonEntries, NumberText, toPlainJson, RawText, type ExactJson } from "./json.js";
 import type { TypeMismatch } from "./track.js";
 
 /** Why a special type refuses a value: a message, or a type mismatch that still needs its context. */
-export class ValueRefusal {
+export class InvalidSpecialValue {
   constructor(readonly why: string | TypeMismatch) {}
 }
 
 /** Go's name for the JSON type of a value; numbers with their text where Go prints it. */
-export function wordOf(value: unknown, withNumber = false): string {
+export function jsonTypeName(value: unknown, withNumber = false): string {
   if (typeof value === "string") return "string";
   if (typeof value === "boolean") return "bool";
   if (typeof value === "number") return withNumber ? `number ${value}` : "number";
@@ -22,13 +22,13 @@ export function wordOf(value: unknown, withNumber = false): string {
   return Array.isArray(value) || (value instanceof RawText && value.isArray) ? "array" : "object";
 }
 
-const refuse = (value: ExactJson, type: string, withNumber = false): ValueRefusal => new ValueRefusal({ value: wordOf(value, withNumber), type, field: [] });
+const typeMismatch = (value: ExactJson, type: string, withNumber = false): InvalidSpecialValue => new InvalidSpecialValue({ value: jsonTypeName(value, withNumber), type, field: [] });
 
-function guarded<T>(read: () => T): T | ValueRefusal {
+function guarded<T>(read: () => T): T | InvalidSpecialValue {
   try {
     return read();
   } catch (error) {
-    return new ValueRefusal((error as Error).message);
+    return new InvalidSpecialValue((error as Error).message);
   }
 }
 
@@ -45,7 +45,7 @@ function intOrString(value: ExactJson): unknown {
   if (typeof value === "string") return value;
   const n = value instanceof NumberText ? Number.NaN : value;
   if (typeof n === "number" && Number.isInteger(n) && n >= -2147483648 && n <= 2147483647) return n;
-  return refuse(value, "int32", true);
+  return typeMismatch(value, "int32", true);
 }
 
 /** Sorts map keys at all levels, as Go does for a value in an `interface{}`. */
@@ -88,15 +88,15 @@ type SpecialDecoder = (value: ExactJson) => unknown;
 
 /** The readers of all special types except the three with schemas, which the plans read themselves. Never called with null. undefined is the zero value. */
 export const READERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaProps${string}`>, SpecialDecoder>> = {
-  Time: (value) => (typeof value === "string" ? guarded(() => canonicalTime(value) ?? undefined) : refuse(value, "string")),
-  MicroTime: (value) => (typeof value === "string" ? guarded(() => canonicalMicroTime(value) ?? undefined) : refuse(value, "string")),
-  Duration: (value) => (typeof value === "string" ? guarded(() => formatDuration(parseDuration(value))) : refuse(value, "string")),
+  Time: (value) => (typeof value === "string" ? guarded(() => canonicalTime(value) ?? undefined) : typeMismatch(value, "string")),
+  MicroTime: (value) => (typeof value === "string" ? guarded(() => canonicalMicroTime(value) ?? undefined) : typeMismatch(value, "string")),
+  Duration: (value) => (typeof value === "string" ? guarded(() => formatDuration(parseDuration(value))) : typeMismatch(value, "string")),
   Quantity: quantity,
   IntOrString: intOrString,
   RawExtension: raw,
   FieldsV1: fields,
   // schemas are kept as parsed values (apiextensions conversion.go Convert_v1_JSON_To_apiextensions_JSON)
-  JSON: (value) => sortedDeep(plain(value)),
+  JSON: (value) => sortedDeep(toPlainJson(value)),
 };
 
 /** The written form of an unset value. */
@@ -118,10 +118,10 @@ export const SPECIAL_ZERO: Readonly<Record<GoSpecial, unknown>> = {
 const CANONICAL_BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/][AQgw]==|[A-Za-z0-9+/]{2}[AEIMQUYcgkosw048]=)?$/;
 
 /** Go's base64 (standard alphabet, newlines ignored): the canonical text, or the position of the error. Source: encoding/base64 decodeQuantum. */
-export function canonicalBase64(text: string): string | ValueRefusal {
+export function canonicalBase64(text: string): string | InvalidSpecialValue {
   if (CANONICAL_BASE64.test(text)) return text;
   const src = Buffer.from(text);
-  const bad = (at: number): ValueRefusal => new ValueRefusal(`illegal base64 data at input byte ${at}`);
+  const bad = (at: number): InvalidSpecialValue => new InvalidSpecialValue(`illegal base64 data at input byte ${at}`);
   const isNewline = (byte: number): boolean => byte === 10 || byte === 13;
   let at = 0;
   let filled = 0; // characters of the current group of four

@@ -30,7 +30,7 @@ export class DecodeTracker {
     return this.path ? `${this.path}.${name}` : name;
   }
 
-  finding(what: "unknown field" | "duplicate field", name: string): void {
+  addStrictError(what: "unknown field" | "duplicate field", name: string): void {
     if (this.strict.length >= MAX_STRICT) return;
     const text = `${what} ${quote(this.key(name))}`;
     if (this.#seen.has(text)) return;

@@ -12,7 +12,7 @@ import { decodeCustom } from "./custom.js";
 import { type Decoded, decodeLoosely, decodeValue } from "./decode.js";
 import { DecodeError } from "./errors.js";
 import type { ExactJson } from "./json.js";
-import { canonicalBase64, getOwnValue, READERS, ValueRefusal } from "./specials.js";
+import { canonicalBase64, getOwnValue, READERS, InvalidSpecialValue } from "./specials.js";
 
 /** Like `decodeValue`, with the converter's errors. `value` has the types of JSON.parse. */
 export function fromUnstructured(schema: KindSchema, value: unknown): Decoded {
@@ -74,7 +74,7 @@ function check(type: TypeRef, value: unknown, path: string, unknown: string[]): 
     case "special": {
       if (type.name.startsWith("JSONSchemaProps")) return value;
       const read = READERS[type.name as keyof typeof READERS](value as never);
-      if (!(read instanceof ValueRefusal)) return value;
+      if (!(read instanceof InvalidSpecialValue)) return value;
       if (typeof read.why === "string") throw new DecodeError(read.why);
       throw new DecodeError(`json: cannot unmarshal ${read.why.value} into Go value of type ${read.why.type}`);
     }
@@ -106,7 +106,7 @@ function scalar(type: TypeRef & { k: "scalar" }, value: unknown, kind: string): 
     if (kind === "slice" && Array.isArray(value)) return value.map((item) => (item === null ? 0 : scalar({ k: "scalar", name: "uint8" }, item, kindOf(item))));
     if (kind !== "string") throw new DecodeError(`cannot restore slice from ${kind}`);
     const text = canonicalBase64(value as string);
-    if (text instanceof ValueRefusal) throw new DecodeError(`error decoding from json: ${text.why as string}`);
+    if (text instanceof InvalidSpecialValue) throw new DecodeError(`error decoding from json: ${text.why as string}`);
     return value;
   }
   const wants = type.name === "string" || type.name === "bool" ? type.name : "number";

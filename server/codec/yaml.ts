@@ -1,8 +1,8 @@
 /** Reads and writes YAML as sigs.k8s.io/yaml (on go.yaml.in/yaml/v2) does. */
-import { JsonEntries, keysIn, NumberText, parseExactly, plain, RawText, countJsonKeys, type ExactJson } from "./json.js";
+import { JsonEntries, countKeysDeep, NumberText, parseExactly, toPlainJson, RawText, countJsonKeys, type ExactJson } from "./json.js";
 import { sortedDeep } from "./specials.js";
 import { readYaml, type YamlJson } from "./yaml/read.js";
-import { sourceOf } from "./yaml/source.js";
+import { decodeSource } from "./yaml/source.js";
 import { emitYaml } from "./yamlout.js";
 
 /** The text of yaml.v2 for several findings in one error. */
@@ -15,10 +15,10 @@ function jsonInYaml(text: string): YamlJson | undefined {
     const keys = countJsonKeys(text);
     if (keys < 0) {
       const exact = parseExactly(text);
-      return needsYaml(exact) ? undefined : { value: sortedDeep(plain(exact)), duplicates: [] };
+      return needsYaml(exact) ? undefined : { value: sortedDeep(toPlainJson(exact)), duplicates: [] };
     }
     // fewer keys in the value than in the text: there are duplicates
-    return keys === keysIn(value) ? { value: sortedDeep(value), duplicates: [] } : undefined;
+    return keys === countKeysDeep(value) ? { value: sortedDeep(value), duplicates: [] } : undefined;
   } catch {
     return undefined;
   }
@@ -38,7 +38,7 @@ function needsYaml(value: ExactJson): boolean {
 
 /** Reads the first document. Throws DecodeError: `yaml: line 3: …`. */
 export async function yamlToJson(given: string | Uint8Array): Promise<YamlJson> {
-  const source = sourceOf(given);
+  const source = decodeSource(given);
   const isJson = source.fault === undefined && source.text.startsWith("{");
   return (isJson ? jsonInYaml(source.text.slice(0, -4)) : undefined) ?? readYaml(source);
 }

@@ -3,7 +3,7 @@
  * 80. Source: go.yaml.in/yaml/v2 encode.go, sorter.go, emitterc.go.
  */
 import { ExactEntries, NumberText } from "../../apimachinery/exact.js";
-import { goFloat, meansSomethingElse, wholeNumber } from "./yamlscalar.js";
+import { goFloat, needsQuoting, wholeNumber } from "./yamlscalar.js";
 
 const WIDTH = 80;
 /** A longer key gets its own line after a question mark. */
@@ -176,7 +176,7 @@ class Emitter {
 
   private string(text: string, place: YamlPosition): void {
     const chars = [...text];
-    const wanted: Style = text.includes("\n") ? "literal" : meansSomethingElse(text) ? "double" : "plain";
+    const wanted: Style = text.includes("\n") ? "literal" : needsQuoting(text) ? "double" : "plain";
     this.scalar(chars, wanted, place);
   }
 

@@ -43,7 +43,7 @@ export function isTimestamp(text: string): boolean {
 }
 
 /** Whether YAML would not read the unquoted text as the same string. */
-export function meansSomethingElse(text: string): boolean {
+export function needsQuoting(text: string): boolean {
   const first = text[0];
   if (first !== undefined && !/[-+0-9yYnNtTfFoO~.]/.test(first)) return false;
   if (WORDS.has(text) || INFINITE.test(text)) return true;

@@ -8,11 +8,11 @@ import type { WebhookAccessor } from "../pipeline/admission/webhooks/hooks.js";
 const BUCKETS = [0.005, 0.025, 0.1, 0.5, 1, 2.5];
 const WEBHOOK_BUCKETS = [...BUCKETS, 10, 25];
 /** Users choose the names of webhooks, so the number of series needs a limit. */
-const MOST_SERIES = 2000;
+const MAX_SERIES = 2000;
 /** The status code of a refusal, derived from the webhook's answer. Sources: webhookerrors.ToStatusErr, ObserveWebhook. */
-const codeOf = (given = 0): number => Math.min(Math.max(given, 400), 600);
+const rejectionCode = (given = 0): number => Math.min(Math.max(given, 400), 600);
 /** The code for a webhook that does not answer. Source: callHook. */
-const UNCALLED = 503;
+const CALL_FAILED_CODE = 503;
 
 /** Values by labels. When there are too many, the oldest is removed. */
 class LabelledValues<T> {
@@ -24,7 +24,7 @@ class LabelledValues<T> {
   get(key: string, labels: () => MetricLabels): { value: T } {
     let one = this.all.get(key);
     if (!one) {
-      if (this.all.size >= MOST_SERIES) this.all.delete(this.all.keys().next().value as string);
+      if (this.all.size >= MAX_SERIES) this.all.delete(this.all.keys().next().value as string);
       one = { labels: labels(), value: this.make() };
       this.all.set(key, one);
     }
@@ -39,10 +39,10 @@ class LabelledValues<T> {
 const zero = (): number => 0;
 
 /** Reading a clock takes longer than most plugins run: one of this many writes is measured, and its time counts for those after it. */
-const TIMED = 32;
+const SAMPLE_INTERVAL = 32;
 
 /** The counts for one step of one operation. */
-interface AdmissionStepCounts {
+interface AdmissionStepMetrics {
   passes: number;
   plugins: readonly Histogram[];
   /** The last measured time of each plugin. */
@@ -50,17 +50,17 @@ interface AdmissionStepCounts {
   readonly all: Histogram;
 }
 
-export class AdmissionCounts {
-  private readonly turns: Readonly<Record<AdmissionStep, Map<string, AdmissionStepCounts>>> = { admit: new Map(), validate: new Map() };
+export class AdmissionMetrics {
+  private readonly turns: Readonly<Record<AdmissionStep, Map<string, AdmissionStepMetrics>>> = { admit: new Map(), validate: new Map() };
   private readonly steps = new LabelledValues(() => new Histogram(BUCKETS));
   private readonly plugins = new LabelledValues(() => new Histogram(BUCKETS));
   private readonly webhooks = new LabelledValues(() => new Histogram(WEBHOOK_BUCKETS));
   private readonly answers = new LabelledValues(zero);
   private readonly rejections = new LabelledValues(zero);
-  private readonly forgiven = new LabelledValues(zero);
+  private readonly failOpen = new LabelledValues(zero);
 
   begins(step: AdmissionStep, operation: string): boolean {
-    return this.turnsOf(step, operation).passes++ % TIMED === 0;
+    return this.turnsOf(step, operation).passes++ % SAMPLE_INTERVAL === 0;
   }
 
   ended(step: AdmissionStep, operation: string, plugins: readonly AdmissionPlugin[], refused: number | undefined, times?: readonly number[]): void {
@@ -87,7 +87,7 @@ export class AdmissionCounts {
     return this.plugins.get(Object.values(labels).join(" "), () => labels).value;
   }
 
-  private turnsOf(type: AdmissionStep, operation: string): AdmissionStepCounts {
+  private turnsOf(type: AdmissionStep, operation: string): AdmissionStepMetrics {
     let turns = this.turns[type].get(operation);
     if (!turns) {
       const all = this.steps.get(`${type} ${operation} false`, () => ({ type, operation, rejected: "false" })).value;
@@ -102,14 +102,14 @@ export class AdmissionCounts {
     const type = mutating ? "admit" : "validating";
     const called = "verdict" in outcome;
     const rejected = called ? !outcome.verdict.allowed : !isOptional;
-    const code = called ? (outcome.verdict.allowed ? 200 : codeOf(outcome.verdict.result?.code)) : UNCALLED;
+    const code = called ? (outcome.verdict.allowed ? 200 : rejectionCode(outcome.verdict.result?.code)) : CALL_FAILED_CODE;
     const about = { name, type, operation };
     const key = `${name} ${type} ${operation}`;
     this.webhooks.get(`${key} ${rejected}`, () => ({ ...about, rejected: String(rejected) })).value.observe(ms / 1000);
     this.answers.get(`${key} ${code} ${rejected}`, () => ({ ...about, code: String(code), rejected: String(rejected) })).value++;
     const error = called ? "no_error" : "calling_webhook_error";
     if (rejected) this.rejections.get(`${key} ${error} ${code}`, () => ({ ...about, error_type: error, rejection_code: String(code) })).value++;
-    else if (!called) this.forgiven.get(`${name} ${type}`, () => ({ name, type })).value++;
+    else if (!called) this.failOpen.get(`${name} ${type}`, () => ({ name, type })).value++;
   }
 
   families(): readonly MetricFamily[] {
@@ -154,7 +154,7 @@ export class AdmissionCounts {
         "webhook_fail_open_count",
         "counter",
         "[ALPHA] Admission webhook fail open count, identified by name and broken out for each admission type (validating or admit).",
-        this.forgiven,
+        this.failOpen,
       ),
     ];
   }

@@ -1,20 +1,20 @@
 /** The metrics of an API server, with the names that Prometheus' dashboards and alerts for kube-apiserver use. */
 import type { KindCatalogue } from "../../kinds/catalogue.js";
-import { type MetricFamily, Histogram, textOf } from "../../kinds/prometheus.js";
+import { type MetricFamily, Histogram, formatMetrics } from "../../kinds/prometheus.js";
 import type { Store } from "../../storage/store.js";
 import type { Authenticator } from "../auth/authenticator.js";
 import { ApiError } from "../errors.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import { TooManyRequests } from "../flowcontrol/level.js";
-import type { Admit } from "../http/app.js";
-import { versionOf } from "../http/version.js";
+import type { RequestAuthorizer } from "../http/app.js";
+import { versionInfo } from "../http/version.js";
 import type { UserInfo } from "../pipeline/types.js";
-import { AdmissionCounts } from "./admission.js";
-import { RequestCounts } from "./requests.js";
-import { presentState } from "./state.js";
+import { AdmissionMetrics } from "./admission.js";
+import { RequestMetrics } from "./requests.js";
+import { collectStateMetrics } from "./state.js";
 
 /** Source: component-base metrics.ExponentialBuckets(0.001, 2, 15). */
-const DOUBLING = Array.from({ length: 15 }, (_, i) => 2 ** i / 1000);
+const EXPONENTIAL_BUCKETS = Array.from({ length: 15 }, (_, i) => 2 ** i / 1000);
 /** Source: endpoints/filters/metrics.go compressUsername. */
 const KNOWN_USERS = new Set(["admin", "client", "kube_proxy", "kubelet", "system:serviceaccount:kube-system:default"]);
 const userLabel = (name: string): string => (KNOWN_USERS.has(name) ? name : name.includes("@") ? "email_id" : "other");
@@ -22,10 +22,10 @@ const userLabel = (name: string): string => (KNOWN_USERS.has(name) ? name : name
 const TIMED = 32;
 type AuthenticationResult = "success" | "failure";
 
-export class ServerCounts {
-  readonly requests: RequestCounts;
-  readonly admission = new AdmissionCounts();
-  private readonly authentication = { success: new Histogram(DOUBLING), failure: new Histogram(DOUBLING) };
+export class ServerMetrics {
+  readonly requests: RequestMetrics;
+  readonly admission = new AdmissionMetrics();
+  private readonly authentication = { success: new Histogram(EXPONENTIAL_BUCKETS), failure: new Histogram(EXPONENTIAL_BUCKETS) };
   private readonly attempts = { success: 0, failure: 0 };
   private readonly users = new Map<string, number>();
   private readonly authorization = { allowed: 0, denied: 0 };
@@ -34,7 +34,7 @@ export class ServerCounts {
     private readonly kinds: KindCatalogue,
     private readonly store: Store,
   ) {
-    this.requests = new RequestCounts(kinds);
+    this.requests = new RequestMetrics(kinds);
   }
 
   /** Wraps an authenticator, and counts the requests that it checks. */
@@ -63,7 +63,7 @@ export class ServerCounts {
   }
 
   /** Wraps the function that admits requests, and follows each admitted request until it is answered. */
-  admitting(admit: Admit): Admit {
+  admitting(admit: RequestAuthorizer): RequestAuthorizer {
     return (requestor, asked) => {
       const began = performance.now();
       const entered = (user: UserInfo): UserInfo => {
@@ -87,7 +87,7 @@ export class ServerCounts {
 
   /** The metrics as text for Prometheus. */
   text(flows: FlowControl): string {
-    const { gitVersion, gitCommit, gitTreeState, buildDate, goVersion, compiler, platform, major, minor } = versionOf(this.kinds.release);
+    const { gitVersion, gitCommit, gitTreeState, buildDate, goVersion, compiler, platform, major, minor } = versionInfo(this.kinds.release);
     const build = { git_version: gitVersion, git_commit: gitCommit, git_tree_state: gitTreeState, build_date: buildDate, go_version: goVersion };
     const results = Object.entries(this.authentication);
     const own: readonly MetricFamily[] = [
@@ -122,6 +122,6 @@ export class ServerCounts {
         samples: Object.entries(this.authorization).map(([result, value]) => ({ labels: { result }, value })),
       },
     ];
-    return textOf([...own, ...this.requests.families(), ...this.admission.families(), ...presentState(this.kinds, this.store, flows)]);
+    return formatMetrics([...own, ...this.requests.families(), ...this.admission.families(), ...collectStateMetrics(this.kinds, this.store, flows)]);
   }
 }

@@ -3,10 +3,10 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import type { KindCatalogue } from "../../kinds/catalogue.js";
 import type { Kind } from "../../kinds/kind.js";
 import { type MetricFamily, Histogram, type MetricLabels } from "../../kinds/prometheus.js";
-import { contentTypeOf } from "../http/contenttype.js";
-import { flag } from "../http/query.js";
+import { getContentType } from "../http/contenttype.js";
+import { booleanParameter } from "../http/query.js";
 import type { ResourcePath } from "../http/requestinfo.js";
-import { connectionOf } from "../http/upgrade.js";
+import { getUpgradeConnection } from "../http/upgrade.js";
 import type { ApiRequest } from "../http/visit.js";
 import { hasSubresource } from "../pipeline/strategy.js";
 
@@ -17,7 +17,7 @@ const SIZES = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 const CONNECTS = new Set(["log", "exec", "portforward", "attach", "proxy"]);
 const APPLY = "application/apply-patch+yaml";
 /** The number of resources above which those that are no longer served are removed: clients can define any number of resources. */
-const MOST_RESOURCES = 500;
+const MAX_RESOURCES = 500;
 
 /** Requests with the same labels. */
 interface RequestSeries {
@@ -32,32 +32,32 @@ interface RequestSeries {
   readonly sizes: Histogram | undefined;
 }
 
-interface OfResource {
+interface ResourceSeries {
   readonly path: Pick<ResourcePath, "group" | "version" | "resource">;
   readonly series: RequestSeries[];
   watchEvents: number;
 }
 
 /** Source: CanonicalVerb, CleanVerb. */
-function verbOf(request: FastifyRequest, { subresource, watch }: ResourcePath, scope: string, query: URLSearchParams): string {
+function canonicalVerb(request: FastifyRequest, { subresource, watch }: ResourcePath, scope: string, query: URLSearchParams): string {
   const { method } = request;
   if (CONNECTS.has(subresource)) return "CONNECT";
-  if (method === "PATCH") return contentTypeOf(request) === APPLY ? "APPLY" : method;
+  if (method === "PATCH") return getContentType(request) === APPLY ? "APPLY" : method;
   if (method !== "GET" && method !== "HEAD") return method;
-  if (watch || flag(query, "watch")) return "WATCH";
+  if (watch || booleanParameter(query, "watch")) return "WATCH";
   return scope === "resource" ? "GET" : "LIST";
 }
 
 /** Source: cleanDryRun. */
-function dryRunOf(query: URLSearchParams): string {
+function cleanDryRun(query: URLSearchParams): string {
   const given = query.getAll("dryRun");
   return given.length === 0 ? "" : given.every((one) => one === "All") ? "All" : "invalid";
 }
 
-export class RequestCounts {
-  private readonly resources = new Map<string, OfResource>();
+export class RequestMetrics {
+  private readonly resources = new Map<string, ResourceSeries>();
   /** The same by kind, which is found without putting a key together. */
-  private readonly byKind = new WeakMap<Kind, OfResource>();
+  private readonly byKind = new WeakMap<Kind, ResourceSeries>();
   /** By kind of request: how many are in progress, and their maximum in the last second. */
   private readonly inFlight = { readOnly: new Peak(), mutating: new Peak() };
 
@@ -78,7 +78,7 @@ export class RequestCounts {
       peak?.add(-1, now);
       this.note(series, request, reply, (now - began) / 1000);
     };
-    (connectionOf(request.raw)?.socket ?? reply.raw).once("close", end);
+    (getUpgradeConnection(request.raw)?.socket ?? reply.raw).once("close", end);
   }
 
   /** Counts a request that was refused because too many wait. */
@@ -108,14 +108,14 @@ export class RequestCounts {
     if (size !== undefined) sizes?.observe(Number(size));
   }
 
-  private of(kind: Kind): OfResource {
+  private of(kind: Kind): ResourceSeries {
     const known = this.byKind.get(kind);
     if (known) return known;
     const { group, version, resource } = kind;
     const key = `${group}/${version}/${resource}`;
     let of = this.resources.get(key);
     if (!of) {
-      if (this.resources.size >= MOST_RESOURCES)
+      if (this.resources.size >= MAX_RESOURCES)
         for (const [name, { path }] of this.resources) if (!this.kinds.find(path.group, path.version, path.resource)) this.resources.delete(name);
       of = { path: { group, version, resource }, series: [], watchEvents: 0 };
       this.resources.set(key, of);
@@ -130,8 +130,8 @@ export class RequestCounts {
     if (!kind || !hasSubresource(kind, subresource)) return undefined;
     const { series } = this.of(kind);
     const scope = name || request.method === "POST" ? "resource" : namespace ? "namespace" : "cluster";
-    const verb = verbOf(request, path, scope, query);
-    const dryRun = query.size === 0 ? "" : dryRunOf(query);
+    const verb = canonicalVerb(request, path, scope, query);
+    const dryRun = query.size === 0 ? "" : cleanDryRun(query);
     let one = series.find(
       (each) => each.labels.verb === verb && each.labels.subresource === subresource && each.labels.scope === scope && each.dryRun === dryRun,
     );

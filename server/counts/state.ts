@@ -7,7 +7,7 @@ import type { Store } from "../../storage/store.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import type { PriorityLevel } from "../flowcontrol/level.js";
 import type { SeatBounds } from "../flowcontrol/shares.js";
-import { objectOf } from "../pipeline/objects.js";
+import { decodeEntry } from "../pipeline/objects.js";
 
 const gauge = (name: string, help: string, samples: readonly MetricSample[]): MetricFamily => ({ name, help, type: "gauge", samples });
 const counter = (name: string, help: string, samples: readonly MetricSample[]): MetricFamily => ({ name, help, type: "counter", samples });
@@ -36,7 +36,7 @@ const aggregatedApis = (store: Store): readonly MetricFamily[] => [
     "aggregator_unavailable_apiservice",
     "[ALPHA] Gauge of APIServices which are marked as unavailable broken down by APIService name.",
     store.list(storagePrefix(apiService)).entries.map((entry) => {
-      const { metadata, status } = objectOf(entry, apiService);
+      const { metadata, status } = decodeEntry(entry, apiService);
       const found = (status?.conditions ?? []).find(({ type }: { type: string }) => type === "Available");
       return { labels: { name: metadata.name ?? "" }, value: found?.status === "False" ? 1 : 0 };
     }),
@@ -91,7 +91,7 @@ function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
 }
 
 /** Source: prometheus/client_golang process_collector.go. */
-function ofProcess(): readonly MetricFamily[] {
+function processMetrics(): readonly MetricFamily[] {
   const { user, system } = process.cpuUsage();
   return [
     counter("process_cpu_seconds_total", "Total user and system CPU time spent in seconds.", [{ value: (user + system) / 1e6 }]),
@@ -101,9 +101,9 @@ function ofProcess(): readonly MetricFamily[] {
 }
 
 /** Every metric of the present state. */
-export const presentState = (kinds: KindCatalogue, store: Store, flows: FlowControl): readonly MetricFamily[] => [
+export const collectStateMetrics = (kinds: KindCatalogue, store: Store, flows: FlowControl): readonly MetricFamily[] => [
   ...storedObjects(kinds, store),
   ...aggregatedApis(store),
   ...priorityLevels(flows),
-  ...ofProcess(),
+  ...processMetrics(),
 ];

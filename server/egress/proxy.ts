@@ -1,14 +1,14 @@
 /** Connections through a proxy. Source: Go's net/http Transport.dialConn. */
 import { STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
-import { type FindProxy, proxiesOf, type EgressTarget } from "./rules.js";
-import { passThroughSocks } from "./socks.js";
-import { ProxyAnswerReader } from "./reader.js";
+import { type FindProxy, proxyFromEnvironment, type EgressTarget } from "./rules.js";
+import { socksHandshake } from "./socks.js";
+import { ProxyResponseReader } from "./reader.js";
 
-export { type FindProxy, proxiesOf, type EgressTarget as Target };
+export { type FindProxy, proxyFromEnvironment, type EgressTarget as Target };
 
 /** The proxy's own address, and whether the connection to it uses TLS. */
-export interface Hop {
+export interface ProxyEndpoint {
   readonly host: string;
   readonly port: number;
   readonly isSecure: boolean;
@@ -47,7 +47,7 @@ function plain(text: string): string {
  * Connects to `target` through `proxy`, as if directly. For forwarded requests it connects only to the proxy. `open` connects to the proxy. Throws errors with
  * Go's text.
  */
-export async function connectThrough(proxy: URL, target: EgressTarget, open: (hop: Hop) => Promise<Duplex>): Promise<Duplex> {
+export async function connectThrough(proxy: URL, target: EgressTarget, open: (hop: ProxyEndpoint) => Promise<Duplex>): Promise<Duplex> {
   const { protocol, hostname, port, username, password } = proxy;
   if (!Object.hasOwn(PORTS, protocol)) throw new Error(`the proxy ${proxyText(proxy)} is not supported: it must have http, https or socks5`);
   const hop = { host: bare(hostname), port: Number(port) || (PORTS[protocol] as number), isSecure: protocol === "https:" };
@@ -55,11 +55,11 @@ export async function connectThrough(proxy: URL, target: EgressTarget, open: (ho
     throw new Error(`proxyconnect tcp: ${error.message}`);
   });
   if (isForwarded(proxy, target)) return socket;
-  const reader = new ProxyAnswerReader(socket, ANSWER_MS);
+  const reader = new ProxyResponseReader(socket, ANSWER_MS);
   try {
-    if (!isSocks(proxy)) await askForTunnel(socket, reader, proxy, hostPort(target));
+    if (!isSocks(proxy)) await requestTunnel(socket, reader, proxy, hostPort(target));
     else
-      await passThroughSocks(socket, reader, target, username ? { name: plain(username), password: plain(password) } : undefined).catch((error: Error) => {
+      await socksHandshake(socket, reader, target, username ? { name: plain(username), password: plain(password) } : undefined).catch((error: Error) => {
         throw new Error(`socks connect tcp ${hostPort(hop)}->${hostPort(target)}: ${error.message}`);
       });
     reader.release();
@@ -71,7 +71,7 @@ export async function connectThrough(proxy: URL, target: EgressTarget, open: (ho
   }
 }
 
-async function askForTunnel(socket: Duplex, reader: ProxyAnswerReader, proxy: URL, at: string): Promise<void> {
+async function requestTunnel(socket: Duplex, reader: ProxyResponseReader, proxy: URL, at: string): Promise<void> {
   const headers = Object.entries({ host: at, ...proxyHeaders(proxy) }).map(([name, value]) => `${name}: ${value}\r\n`);
   socket.write(`CONNECT ${at} HTTP/1.1\r\n${headers.join("")}\r\n`);
   const [first = ""] = (await reader.until("\r\n\r\n", MAX_HEAD_BYTES)).split("\r\n");

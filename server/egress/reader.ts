@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream";
 
 /** Reads the proxy's answer, and not a byte more: the following bytes come from the server behind it. */
-export class ProxyAnswerReader {
+export class ProxyResponseReader {
   #wake: () => void = () => {};
   #error: Error | undefined;
   readonly #limit: NodeJS.Timeout;
@@ -13,10 +13,10 @@ export class ProxyAnswerReader {
 
   constructor(
     private readonly socket: Duplex,
-    patience: number,
+    timeoutMs: number,
   ) {
     socket.on("readable", this.#look).on("error", this.#end).on("end", this.#end).on("close", this.#end);
-    this.#limit = setTimeout(() => this.#end(new Error("context deadline exceeded")), patience);
+    this.#limit = setTimeout(() => this.#end(new Error("context deadline exceeded")), timeoutMs);
   }
 
   /** Reads this many bytes. */

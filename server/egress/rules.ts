@@ -13,19 +13,19 @@ export interface EgressTarget {
 /** The proxy for a request; undefined: none. Throws when the environment cannot be trusted. */
 export type FindProxy = (target: EgressTarget) => URL | undefined;
 
-type Exception = (host: string, port: string, ip: ParsedIP | undefined) => boolean;
+type NoProxyMatcher = (host: string, port: string, ip: ParsedIP | undefined) => boolean;
 
 /** The rules of the current environment variables. */
-export function proxiesOf(env: NodeJS.ProcessEnv): FindProxy {
+export function proxyFromEnvironment(env: NodeJS.ProcessEnv): FindProxy {
   const any = (name: string): string => env[name] || env[name.toLowerCase()] || "";
-  const proxies = { "http:": proxyIn(any("HTTP_PROXY")), "https:": proxyIn(any("HTTPS_PROXY")) };
-  const exceptions = exceptionsIn(any("NO_PROXY"));
+  const proxies = { "http:": parseProxyUrl(any("HTTP_PROXY")), "https:": parseProxyUrl(any("HTTPS_PROXY")) };
+  const exceptions = parseNoProxy(any("NO_PROXY"));
   return ({ protocol, host, port }) => {
     const proxy = proxies[protocol];
     if (!proxy) return undefined;
     // in a CGI program, HTTP_PROXY contains the client's header `Proxy`
     if (protocol === "http:" && env.REQUEST_METHOD) throw new Error("refusing to use HTTP_PROXY value in CGI environment; see golang.org/s/cgihttpproxy");
-    const ip = addressIn(host);
+    const ip = parseHostAddress(host);
     if (host === "localhost" || (ip && isLoopback(ip))) return undefined;
     const name = ascii(host).toLowerCase().trim();
     return exceptions.some((matches) => matches(name, String(port), ip)) ? undefined : proxy;
@@ -33,20 +33,20 @@ export function proxiesOf(env: NodeJS.ProcessEnv): FindProxy {
 }
 
 /** A URL, or `host:port`, which means HTTP. Other text is ignored. */
-function proxyIn(text: string): URL | undefined {
+function parseProxyUrl(text: string): URL | undefined {
   if (text === "") return undefined;
   const whole = URL.canParse(text) ? new URL(text) : undefined;
   if (whole?.host) return whole;
   return URL.canParse(`http://${text}`) ? new URL(`http://${text}`) : whole;
 }
 
-function exceptionsIn(list: string): readonly Exception[] {
+function parseNoProxy(list: string): readonly NoProxyMatcher[] {
   const entries = list.split(",").map((entry) => entry.trim().toLowerCase());
   // a star makes all other entries meaningless, even invalid ones
-  return entries.includes("*") ? [() => true] : entries.flatMap((entry) => exceptionIn(entry) ?? []);
+  return entries.includes("*") ? [() => true] : entries.flatMap((entry) => parseNoProxyEntry(entry) ?? []);
 }
 
-function exceptionIn(entry: string): Exception | undefined {
+function parseNoProxyEntry(entry: string): NoProxyMatcher | undefined {
   const network = parseCIDRSloppy(entry);
   if (network && !network.ip.leadingZeros) {
     // an IPv6 network contains no IPv4 addresses, and the other way round
@@ -57,7 +57,7 @@ function exceptionIn(entry: string): Exception | undefined {
   const host = address ?? name;
   if (host === "") return undefined;
   const isPort = (port: string): boolean => only === "" || only === port;
-  const own = addressIn(host);
+  const own = parseHostAddress(host);
   if (own) return (_host, port, ip) => ip !== undefined && own.bytes.every((byte, i) => byte === ip.bytes[i]) && isPort(port);
   const domain = host.replace(/^\*\./, ".");
   const end = ascii(domain.startsWith(".") ? domain : `.${domain}`);
@@ -65,7 +65,7 @@ function exceptionIn(entry: string): Exception | undefined {
   return (name, port, ip) => ip === undefined && (name.endsWith(end) || isItself(name)) && isPort(port);
 }
 
-const addressIn = (host: string): ParsedIP | undefined => {
+const parseHostAddress = (host: string): ParsedIP | undefined => {
   const ip = parseIPSloppy(host);
   return ip?.leadingZeros ? undefined : ip;
 };

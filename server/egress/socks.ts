@@ -1,7 +1,7 @@
 /** The protocol of SOCKS5 proxies. Sources: RFC 1928, RFC 1929; errors have the text of the client in Go's net/http. */
 import type { Duplex } from "node:stream";
 import { parseIPSloppy } from "../../apimachinery/ip.js";
-import type { ProxyAnswerReader } from "./reader.js";
+import type { ProxyResponseReader } from "./reader.js";
 
 interface Login {
   readonly name: string;
@@ -9,7 +9,7 @@ interface Login {
 }
 
 const VERSION = 5;
-const [NO_LOGIN, PASSWORD, NOTHING_FITS] = [0, 2, 0xff];
+const [NO_LOGIN, PASSWORD, NO_ACCEPTABLE_METHODS] = [0, 2, 0xff];
 const CONNECT = 1;
 const [IPV4, NAME, IPV6] = [1, 3, 4];
 
@@ -25,9 +25,9 @@ const REFUSALS = [
 ];
 
 /** Resolves when the proxy has connected to `host`. The proxy resolves the name. */
-export async function passThroughSocks(
+export async function socksHandshake(
   socket: Duplex,
-  reader: ProxyAnswerReader,
+  reader: ProxyResponseReader,
   { host, port }: { readonly host: string; readonly port: number },
   login?: Login,
 ): Promise<void> {
@@ -35,7 +35,7 @@ export async function passThroughSocks(
   socket.write(Buffer.from([VERSION, ways.length, ...ways]));
   const [version, way] = await reader.take(2);
   check(version);
-  if (way === NOTHING_FITS) throw new Error("no acceptable authentication methods");
+  if (way === NO_ACCEPTABLE_METHODS) throw new Error("no acceptable authentication methods");
   if (login && way === PASSWORD) await logIn(socket, reader, login);
   else if (way !== NO_LOGIN) throw new Error(`unsupported authentication method ${way}`);
   socket.write(Buffer.from([VERSION, CONNECT, 0, ...addressBytes(host), port >> 8, port & 0xff]));
@@ -53,7 +53,7 @@ function check(version: number | undefined): void {
   if (version !== VERSION) throw new Error(`unexpected protocol version ${version}`);
 }
 
-async function logIn(socket: Duplex, reader: ProxyAnswerReader, { name, password }: Login): Promise<void> {
+async function logIn(socket: Duplex, reader: ProxyResponseReader, { name, password }: Login): Promise<void> {
   const [user, secret] = [Buffer.from(name), Buffer.from(password)];
   if (user.length > 255 || secret.length > 255) throw new Error("invalid username/password");
   socket.write(Buffer.from([1, user.length, ...user, secret.length, ...secret]));

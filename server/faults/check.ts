@@ -13,7 +13,7 @@ export interface HowOften {
 
 export const HOW_OFTEN = ["times", "skip", "chance"] as const;
 
-export const wrong = (what: string): Error => badRequest(what);
+export const invalidFault = (what: string): Error => badRequest(what);
 
 export const oneOf = (list: readonly string[]): string => (list.length > 1 ? `${list.slice(0, -1).join(", ")} or ${list.at(-1)}` : (list[0] ?? ""));
 
@@ -21,26 +21,26 @@ export const oneOf = (list: readonly string[]): string => (list.length > 1 ? `${
 export function checkOptionNames(options: object, allowed: readonly string[]): Readonly<Record<string, unknown>> {
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
   for (const name of Object.keys(given))
-    if (!allowed.includes(name)) throw wrong(`there is no option ${name}, only ${oneOf(allowed)}${didYouMean(name, allowed).replace(/^ /, ". ")}`);
+    if (!allowed.includes(name)) throw invalidFault(`there is no option ${name}, only ${oneOf(allowed)}${didYouMean(name, allowed).replace(/^ /, ". ")}`);
   return given;
 }
 
-export function checkWhole(name: string, value: unknown, least: number, most?: number): void {
+export function checkInteger(name: string, value: unknown, least: number, most?: number): void {
   if (value === undefined || (Number.isSafeInteger(value) && (value as number) >= least && (value as number) <= (most ?? Number.POSITIVE_INFINITY))) return;
-  throw wrong(`${name} must be a whole number, ${most === undefined ? `${least} or more` : `from ${least} to ${most}`}`);
+  throw invalidFault(`${name} must be a whole number, ${most === undefined ? `${least} or more` : `from ${least} to ${most}`}`);
 }
 
-export function checkTexts(given: Readonly<Record<string, unknown>>, names: readonly string[]): void {
+export function checkStrings(given: Readonly<Record<string, unknown>>, names: readonly string[]): void {
   for (const name of names) {
     const value = given[name];
     if (value === undefined || typeof value === "string") continue;
     if (!Array.isArray(value) || value.length === 0 || !value.every((text) => typeof text === "string"))
-      throw wrong(`${name} must be a text, or a list of texts`);
+      throw invalidFault(`${name} must be a text, or a list of texts`);
   }
 }
 
-export function checkOften({ times, skip, chance }: HowOften): void {
-  checkWhole("times", times, 1);
-  checkWhole("skip", skip, 0);
-  if (chance !== undefined && !(typeof chance === "number" && chance >= 0 && chance <= 1)) throw wrong("chance must be a number from 0 to 1");
+export function checkFrequency({ times, skip, chance }: HowOften): void {
+  checkInteger("times", times, 1);
+  checkInteger("skip", skip, 0);
+  if (chance !== undefined && !(typeof chance === "number" && chance >= 0 && chance <= 1)) throw invalidFault("chance must be a number from 0 to 1");
 }

@@ -1,6 +1,6 @@
 /** One fault: what it matches, its effect, and how often it hits. */
 export interface FaultRule<Asked, Effect> {
-  fits(asked: Asked): boolean;
+  matches(asked: Asked): boolean;
   readonly effect: Effect;
   /** The fault ends after this many hits. Default: when it is removed. */
   readonly times?: number;
@@ -30,7 +30,7 @@ interface FaultEntry<Asked, Effect> extends HitCount {
   hits: number;
 }
 
-const isOver = ({ hits, rule: { times } }: FaultEntry<never, unknown>): boolean => times !== undefined && hits >= times;
+const isExhausted = ({ hits, rule: { times } }: FaultEntry<never, unknown>): boolean => times !== undefined && hits >= times;
 
 /** The faults of one cluster, in the order in which they were added. The first match wins. */
 export class Faults<Asked, Effect> {
@@ -61,7 +61,7 @@ export class Faults<Asked, Effect> {
   /** Returns false when there is no such fault, or it was removed before. */
   remove(id: string): boolean {
     const entry = this.entries.get(id);
-    if (entry && !isOver(entry)) this.active--;
+    if (entry && !isExhausted(entry)) this.active--;
     return this.entries.delete(id);
   }
 
@@ -77,15 +77,15 @@ export class Faults<Asked, Effect> {
   }
 
   private count(entry: FaultEntry<Asked, Effect>, by: 1 | -1): void {
-    const was = isOver(entry);
+    const was = isExhausted(entry);
     entry.hits += by;
     // a fault that was removed in the meantime no longer counts
-    if (was !== isOver(entry) && this.entries.get(entry.id) === entry) this.active += was ? 1 : -1;
+    if (was !== isExhausted(entry) && this.entries.get(entry.id) === entry) this.active += was ? 1 : -1;
   }
 
   private hit(entry: FaultEntry<Asked, Effect>, asked: Asked): boolean {
     const { skip = 0, chance = 1 } = entry.rule;
-    if (isOver(entry) || !entry.rule.fits(asked)) return false;
+    if (isExhausted(entry) || !entry.rule.matches(asked)) return false;
     if (entry.seen < skip) {
       entry.seen++;
       return false;

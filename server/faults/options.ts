@@ -1,6 +1,6 @@
 /** The fault types, and the options and validation of those that hit requests. */
 import { parseDuration } from "../../kinds/time.js";
-import { checkOften, checkWhole, HOW_OFTEN, type HowOften, checkOptionNames, oneOf, wrong } from "./check.js";
+import { checkFrequency, checkInteger, HOW_OFTEN, type HowOften, checkOptionNames, oneOf, invalidFault } from "./check.js";
 import type { ServedKinds } from "./resources.js";
 import { checkSelection, type RequestSelection, type RequestVerb, SELECTION, VERBS } from "./selection.js";
 
@@ -125,8 +125,8 @@ export function withoutUnits<F extends object>(fault: F): F {
   const given = { ...fault } as Record<string, unknown>;
   for (const [name, plain] of Object.entries(UNITS)) {
     if (given[name] === undefined) continue;
-    if (given[plain] !== undefined) throw wrong(`${name} and ${plain} say the same: choose one`);
-    if (!Number.isFinite(given[name])) throw wrong(`${name} must be a number`);
+    if (given[plain] !== undefined) throw invalidFault(`${name} and ${plain} say the same: choose one`);
+    if (!Number.isFinite(given[name])) throw invalidFault(`${name} must be a number`);
     given[plain] = given[name];
     delete given[name];
   }
@@ -137,37 +137,37 @@ export function withoutUnits<F extends object>(fault: F): F {
 export function checkFault(fault: RequestFault, resources: ServedKinds): void {
   const given = checkOptionNames(fault, ALL);
   const effects = typesOf(fault);
-  if (effects.length === 0) throw wrong(`a fault needs one of ${oneOf([...REQUEST_FAULT_TYPES, ...OTHER_FAULT_TYPES])}`);
+  if (effects.length === 0) throw invalidFault(`a fault needs one of ${oneOf([...REQUEST_FAULT_TYPES, ...OTHER_FAULT_TYPES])}`);
   const isDeferrable = effects.every((name) => DEFERRABLE.includes(name));
   const [one, other] = effects.filter((name) => name !== "delay" || !isDeferrable);
-  if (other) throw wrong(`${one} and ${other} do not go together`);
+  if (other) throw invalidFault(`${one} and ${other} do not go together`);
   checkSelection(fault, resources);
-  checkOften(fault);
-  checkWhole("error", fault.error, 400, 599);
-  checkWhole("retryAfter", fault.retryAfter, 0, 86_400);
-  if (fault.delay !== undefined) delayOf(fault.delay);
+  checkFrequency(fault);
+  checkInteger("error", fault.error, 400, 599);
+  checkInteger("retryAfter", fault.retryAfter, 0, 86_400);
+  if (fault.delay !== undefined) parseDelay(fault.delay);
   for (const name of effects) {
     const { type, request: { values } = {} } = FAULT_TYPES[name];
-    if (type === "boolean" && given[name] !== true) throw wrong(`${name} must be true`);
-    if (values && !values.includes(given[name] as string)) throw wrong(`${name} must be ${oneOf(values)}`);
+    if (type === "boolean" && given[name] !== true) throw invalidFault(`${name} must be true`);
+    if (values && !values.includes(given[name] as string)) throw invalidFault(`${name} must be ${oneOf(values)}`);
   }
-  if ("committed" in given && typeof given.committed !== "boolean") throw wrong("committed must be true or false");
-  for (const name of OF_ERRORS) if (name in given && !("error" in given)) throw wrong(`${name} goes with error only`);
-  for (const name of ["reason", "message"]) if (name in given && typeof given[name] !== "string") throw wrong(`${name} must be a text`);
-  if ("committed" in given && !isDeferrable) throw wrong(`committed goes with ${oneOf(DEFERRABLE)} only`);
+  if ("committed" in given && typeof given.committed !== "boolean") throw invalidFault("committed must be true or false");
+  for (const name of OF_ERRORS) if (name in given && !("error" in given)) throw invalidFault(`${name} goes with error only`);
+  for (const name of ["reason", "message"]) if (name in given && typeof given[name] !== "string") throw invalidFault(`${name} must be a text`);
+  if ("committed" in given && !isDeferrable) throw invalidFault(`committed goes with ${oneOf(DEFERRABLE)} only`);
   const possible = possibleVerbs(fault);
-  for (const verb of [fault.verb ?? []].flat()) if (!possible.includes(verb)) throw wrong(`this fault can hit ${oneOf(possible)}, and not ${verb}`);
+  for (const verb of [fault.verb ?? []].flat()) if (!possible.includes(verb)) throw invalidFault(`this fault can hit ${oneOf(possible)}, and not ${verb}`);
 }
 
 /** Returns milliseconds. */
-export function delayOf(delay: number | string): number {
+export function parseDelay(delay: number | string): number {
   let ms = Number.NaN;
   try {
     ms = typeof delay === "string" ? parseDuration(delay) : delay;
   } catch {
     // the error is thrown below
   }
-  if (!(ms >= 0 && ms <= LONGEST_MS)) throw wrong("delay must be milliseconds, or a text such as 500ms, 2s or 1m30s; a day at most");
+  if (!(ms >= 0 && ms <= LONGEST_MS)) throw invalidFault("delay must be milliseconds, or a text such as 500ms, 2s or 1m30s; a day at most");
   return ms;
 }
 
@@ -181,5 +181,5 @@ function possibleVerbs(fault: RequestFault): readonly RequestVerb[] {
 }
 
 /** The verbs that are hit by default. A conflict is possible only for verbs that change an object. */
-export const verbsOf = (fault: RequestFault): RequestSelection["verb"] =>
+export const defaultVerbs = (fault: RequestFault): RequestSelection["verb"] =>
   fault.verb ?? (fault.error === 409 && fault.message === undefined ? ["update", "patch"] : possibleVerbs(fault));

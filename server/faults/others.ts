@@ -1,8 +1,8 @@
 /** Faults that do not hit requests: unanswered DNS names, and claims without a volume. */
-import { checkOften, checkTexts, HOW_OFTEN, type HowOften, checkOptionNames, oneOf, wrong } from "./check.js";
+import { checkFrequency, checkStrings, HOW_OFTEN, type HowOften, checkOptionNames, oneOf, invalidFault } from "./check.js";
 import type { FaultRule } from "./faults.js";
 import type { OnlyFault } from "./options.js";
-import { patternOf } from "./pattern.js";
+import { compilePattern } from "./pattern.js";
 import type { OneOrMore } from "./selection.js";
 
 /** DNS queries to the cluster fail. */
@@ -30,7 +30,7 @@ const anyOf = (wanted: OneOrMore<string> | undefined, compile: (text: string) =>
 
 function namePattern(text: string): (name: string) => boolean {
   const wanted = text.toLowerCase().replace(/\.$/, "");
-  if (!wanted.startsWith("*") || wanted === "*") return patternOf(wanted);
+  if (!wanted.startsWith("*") || wanted === "*") return compilePattern(wanted);
   const end = wanted.slice(1);
   return (name) => name.endsWith(end);
 }
@@ -38,10 +38,10 @@ function namePattern(text: string): (name: string) => boolean {
 /** Throws a 400 with the allowed values: those in `possible`. */
 export function nameRule<How extends string>(fault: NameFaultOptions<How>, possible: readonly How[]): FaultRule<string, How> {
   const given = checkOptionNames(fault, ["dns", "name", ...HOW_OFTEN]);
-  if (!possible.includes(fault.dns)) throw wrong(`dns must be ${oneOf(possible)}`);
-  checkTexts(given, ["name"]);
-  checkOften(fault);
-  return { ...fault, effect: fault.dns, fits: anyOf(fault.name, namePattern) };
+  if (!possible.includes(fault.dns)) throw invalidFault(`dns must be ${oneOf(possible)}`);
+  checkStrings(given, ["name"]);
+  checkFrequency(fault);
+  return { ...fault, effect: fault.dns, matches: anyOf(fault.name, namePattern) };
 }
 
 export interface ClaimReference {
@@ -52,9 +52,9 @@ export interface ClaimReference {
 /** Throws a 400 with the allowed values. Its effect is the driver's error message. */
 export function claimRule(fault: ClaimFaultOptions): FaultRule<ClaimReference, string> {
   const given = checkOptionNames(fault, ["claim", "namespace", "message", ...HOW_OFTEN]);
-  checkTexts(given, ["claim", "namespace"]);
-  if ("message" in given && typeof given.message !== "string") throw wrong("message must be a text");
-  checkOften(fault);
-  const [name, namespace] = [anyOf(fault.claim, patternOf), anyOf(fault.namespace, patternOf)];
-  return { ...fault, effect: fault.message ?? "there is no room for another volume", fits: (claim) => name(claim.name) && namespace(claim.namespace) };
+  checkStrings(given, ["claim", "namespace"]);
+  if ("message" in given && typeof given.message !== "string") throw invalidFault("message must be a text");
+  checkFrequency(fault);
+  const [name, namespace] = [anyOf(fault.claim, compilePattern), anyOf(fault.namespace, compilePattern)];
+  return { ...fault, effect: fault.message ?? "there is no room for another volume", matches: (claim) => name(claim.name) && namespace(claim.namespace) };
 }

@@ -3,7 +3,7 @@ import {
   alreadyExists,
   bareError,
   conflict,
-  custom,
+  customError,
   expired,
   notFound,
   OPTIMISTIC_LOCK,
@@ -15,7 +15,7 @@ import type { ErrorFault } from "./options.js";
 import type { Selectable } from "./selection.js";
 
 /** An error that is not a Status, as some filters before the API return it. */
-interface PlainRefusal {
+interface PlainTextError {
   readonly code: number;
   readonly text: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -41,18 +41,18 @@ const REASONS: Readonly<Record<number, string>> = {
 };
 
 /** The error for the client. */
-export function refusalOf({ error: code, reason, message, retryAfter }: ErrorFault, about: Selectable): ApiError | PlainRefusal {
+export function createFaultError({ error: code, reason, message, retryAfter }: ErrorFault, about: Selectable): ApiError | PlainTextError {
   if (reason === undefined && message === undefined) {
     // Source: apiserver pkg/server/filters priority-and-fairness.go tooManyRequests
     if (code === 429) return { code, text: "Too many requests, please try again later.\n", headers: { "retry-after": String(retryAfter ?? 1) } };
-    const known = ownWords(code, about);
+    const known = defaultError(code, about);
     if (known) return retryAfter === undefined ? known : withRetry(known, retryAfter);
   }
   const details: StatusDetails | undefined = retryAfter === undefined ? undefined : { retryAfterSeconds: retryAfter };
-  return custom(code, reason ?? REASONS[code] ?? "", message ?? `the server answered with the code ${code}, because a fault of mockube says so`, details);
+  return customError(code, reason ?? REASONS[code] ?? "", message ?? `the server answered with the code ${code}, because a fault of mockube says so`, details);
 }
 
-function ownWords(code: number, { verb, group, resource, name }: Selectable): ApiError | undefined {
+function defaultError(code: number, { verb, group, resource, name }: Selectable): ApiError | undefined {
   const what = { group, resource };
   switch (code) {
     case 401:
@@ -68,7 +68,7 @@ function ownWords(code: number, { verb, group, resource, name }: Selectable): Ap
       return bareError("etcdserver: request timed out");
     case 503:
       // Source: apiserver pkg/server/filters waitgroup.go
-      return new ApiError(custom(503, "ServiceUnavailable", "apiserver is shutting down").status, { "retry-after": "1" });
+      return new ApiError(customError(503, "ServiceUnavailable", "apiserver is shutting down").status, { "retry-after": "1" });
     case 504:
       return timeout("request did not complete within requested timeout - context deadline exceeded");
     default:

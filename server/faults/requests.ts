@@ -1,10 +1,10 @@
 import { type FaultHit, type HitCount, Faults, type FaultRule } from "./faults.js";
-import { FAULT_TYPES, type RequestFault, typesOf, verbsOf } from "./options.js";
+import { FAULT_TYPES, type RequestFault, typesOf, defaultVerbs } from "./options.js";
 import type { ServedKinds } from "./resources.js";
 import { type Selectable, compileRequestSelection } from "./selection.js";
 
 /** A request that a fault may hit. */
-export interface Hittable extends Selectable {
+export interface FaultTarget extends Selectable {
   /** Whether the request accepts cached data: it has a resourceVersion. */
   readonly cached?: boolean;
   /** Whether it comes from the cluster's own process. Only faults that name a user hit such requests. */
@@ -22,7 +22,7 @@ export type ChosenHit = FaultHit<Hit>;
 
 /** A watch that a client has open. */
 export interface OpenWatch {
-  readonly about: Hittable;
+  readonly about: FaultTarget;
   hit(chosen: ChosenHit): void;
   /** Called when the fault that hit the watch has ended. */
   release(id: string): void;
@@ -30,7 +30,7 @@ export interface OpenWatch {
 
 /** Faults for requests. They can also hit open watches, which are registered here. */
 export class RequestFaults {
-  private readonly faults: Faults<Hittable, Hit>;
+  private readonly faults: Faults<FaultTarget, Hit>;
   private readonly watches = new Set<OpenWatch>();
 
   /** `known`: the kinds that the cluster currently serves. */
@@ -47,7 +47,7 @@ export class RequestFaults {
 
   /** `revision`: the store's current one. */
   add(id: string, fault: RequestFault, revision: number): HitCount {
-    const count = this.faults.add(id, ruleOf(fault, revision, this.known));
+    const count = this.faults.add(id, compileFaultRule(fault, revision, this.known));
     if (fault.watch === undefined) return count;
     for (const watch of [...this.watches]) {
       const chosen = this.faults.choose(watch.about, id);
@@ -60,7 +60,7 @@ export class RequestFaults {
     if (this.faults.remove(id)) for (const watch of [...this.watches]) watch.release(id);
   }
 
-  choose(asked: Hittable): ChosenHit | undefined {
+  choose(asked: FaultTarget): ChosenHit | undefined {
     return this.faults.choose(asked);
   }
 
@@ -74,15 +74,15 @@ export class RequestFaults {
   }
 }
 
-function ruleOf(fault: RequestFault, revision: number, known: ServedKinds): FaultRule<Hittable, Hit> {
+function compileFaultRule(fault: RequestFault, revision: number, known: ServedKinds): FaultRule<FaultTarget, Hit> {
   const { times, skip, chance, user, stale } = fault;
-  const fits = compileRequestSelection({ ...fault, verb: verbsOf(fault) }, known);
+  const fits = compileRequestSelection({ ...fault, verb: defaultVerbs(fault) }, known);
   return {
     times,
     skip,
     chance,
     effect: { fault, revision },
-    fits: (asked) => (!asked.own || (user !== undefined && stale === undefined)) && (stale !== "cached" || asked.cached === true) && fits(asked),
+    matches: (asked) => (!asked.own || (user !== undefined && stale === undefined)) && (stale !== "cached" || asked.cached === true) && fits(asked),
   };
 }
 

@@ -2,15 +2,15 @@
 import type { Kind } from "../../kinds/kind.js";
 import { didYouMean, nearest, slipOf } from "../../kinds/nearest.js";
 import { kindNamed } from "../../kinds/resourcename.js";
-import { oneOf, wrong } from "./check.js";
-import { patternOf } from "./pattern.js";
+import { oneOf, invalidFault } from "./check.js";
+import { compilePattern } from "./pattern.js";
 
 /** The kinds that a cluster serves. A change makes a new list. */
 export interface ServedKinds {
   readonly all: readonly Kind[];
 }
 
-export interface AskedFor {
+export interface RequestedResource {
   readonly group: string;
   /** Absent where it is unknown. */
   readonly version?: string;
@@ -18,30 +18,30 @@ export interface AskedFor {
   readonly subresource: string;
 }
 
-type ResourceMatcher = (request: AskedFor) => boolean;
+type ResourceMatcher = (request: RequestedResource) => boolean;
 
 /** `pods/status` → pods, status */
-const partsOf = (text: string): readonly [string, string | undefined] => {
+const splitSubresource = (text: string): readonly [string, string | undefined] => {
   const [word = "", below] = text.split("/", 2);
   return [word, below];
 };
 
 /** `deployments.v1.apps` → deployments, v1.apps */
-const groupBehind = (word: string): readonly [string, string | undefined] => {
+const splitGroup = (word: string): readonly [string, string | undefined] => {
   const dot = word.indexOf(".");
   return dot < 0 ? [word, undefined] : [word.slice(0, dot), word.slice(dot + 1)];
 };
 
 /** The plural as in URLs, or a prefix of it. */
-function asWritten(word: string): ResourceMatcher {
-  const [name, behind] = groupBehind(word);
-  const [resource, group] = [patternOf(name), behind === undefined ? () => true : patternOf(behind)];
+function matchPlural(word: string): ResourceMatcher {
+  const [name, behind] = splitGroup(word);
+  const [resource, group] = [compilePattern(name), behind === undefined ? () => true : compilePattern(behind)];
   return (request) => resource(request.resource) && group(request.group);
 }
 
 /** The resource that kubectl would find for the word. A word without a group matches the resource of this name in every group, as its plural does. */
-function asKubectl(word: string, known: ServedKinds): ResourceMatcher {
-  const behind = groupBehind(word)[1]?.toLowerCase();
+function matchKubectlName(word: string, known: ServedKinds): ResourceMatcher {
+  const behind = splitGroup(word)[1]?.toLowerCase();
   let seen: readonly Kind[] | undefined;
   let kind: Kind | undefined;
   return ({ group, version, resource }) => {
@@ -55,10 +55,10 @@ function asKubectl(word: string, known: ServedKinds): ResourceMatcher {
 }
 
 /** `pods`, `po`, `Pod`, `deployment.apps`, `deploy/scale`, `pod*`. */
-export function resourceTest(text: string, known: ServedKinds): ResourceMatcher {
-  const [word, below] = partsOf(text);
-  const [written, meant] = [asWritten(word), word.endsWith("*") ? () => false : asKubectl(word, known)];
-  const subresource = below === undefined ? () => true : patternOf(below);
+export function compileResourceMatcher(text: string, known: ServedKinds): ResourceMatcher {
+  const [word, below] = splitSubresource(text);
+  const [written, meant] = [matchPlural(word), word.endsWith("*") ? () => false : matchKubectlName(word, known)];
+  const subresource = below === undefined ? () => true : compilePattern(below);
   return (request) => subresource(request.subresource) && (written(request) || meant(request));
 }
 
@@ -69,9 +69,9 @@ const subresourcesOf = ({ status, scale, views = [], connect = [] }: Kind): stri
 ];
 
 /** The built-in kind that the fault's author probably meant. Undefined: it may be a kind that is defined later. */
-function builtInMeant(all: readonly Kind[], word: string): string | undefined {
+function suggestBuiltIn(all: readonly Kind[], word: string): string | undefined {
   const own = all.filter(({ schema }) => schema.builtIn);
-  const [first, behind] = groupBehind(word.toLowerCase());
+  const [first, behind] = splitGroup(word.toLowerCase());
   const name = first.replace(/[-_ ]/g, "");
   const namesOf = (kinds: readonly Kind[]): string[] => kinds.flatMap(({ resource, singular }) => [resource, singular]);
   if (behind === undefined) return slipOf(name, namesOf(own));
@@ -86,19 +86,19 @@ function builtInMeant(all: readonly Kind[], word: string): string | undefined {
   return alike && withGroup(name, alike.group);
 }
 
-function checkWord(word: string, all: readonly Kind[]): void {
-  if (word === "") throw wrong("resource must name a resource, such as pods");
+function checkResourceName(word: string, all: readonly Kind[]): void {
+  if (word === "") throw invalidFault("resource must name a resource, such as pods");
   if (word.endsWith("*") || kindNamed(all, word)) return;
-  const meant = builtInMeant(all, word);
+  const meant = suggestBuiltIn(all, word);
   if (meant === undefined) return;
   const custom = word.includes(".") ? "" : ` A kind that is defined later is named with its group: ${word}.example.com`;
-  throw wrong(`the server doesn't have a resource type ${JSON.stringify(word)}. Did you mean ${JSON.stringify(meant)}?${custom}`);
+  throw invalidFault(`the server doesn't have a resource type ${JSON.stringify(word)}. Did you mean ${JSON.stringify(meant)}?${custom}`);
 }
 
 /** Throws a 400 for a misspelled built-in kind, and for a subresource that it does not have: no request would ever match. */
 export function checkResource(text: string, { all }: ServedKinds): void {
-  const [word, below] = partsOf(text);
-  checkWord(word, all);
+  const [word, below] = splitSubresource(text);
+  checkResourceName(word, all);
   if (below === undefined) return;
   const kind = word.endsWith("*") ? undefined : kindNamed(all, word);
   if (!kind?.schema.builtIn) {
@@ -107,14 +107,14 @@ export function checkResource(text: string, { all }: ServedKinds): void {
   }
   // a resource with the same name in another group may have other subresources, such as the pods of metrics.k8s.io
   const there = all.filter(({ resource }) => resource === kind.resource).flatMap(subresourcesOf);
-  if (below === "" || there.some(patternOf(below))) return;
+  if (below === "" || there.some(compilePattern(below))) return;
   const has = there.length > 0 ? `, only ${oneOf([...new Set(there)])}.` : ".";
-  throw wrong(`${kind.resource} have no subresource ${JSON.stringify(below)}${has}${didYouMean(below, there)}`);
+  throw invalidFault(`${kind.resource} have no subresource ${JSON.stringify(below)}${has}${didYouMean(below, there)}`);
 }
 
 /** Throws a 400 for a misspelled subresource. Aggregated APIs may have any other subresource. */
 export function checkSubresource(text: string, { all }: ServedKinds): void {
   const names = new Set(all.flatMap(subresourcesOf));
   const meant = text === "" || text.endsWith("*") || names.has(text) ? undefined : slipOf(text, names);
-  if (meant !== undefined) throw wrong(`there is no subresource ${JSON.stringify(text)}. Did you mean ${JSON.stringify(meant)}?`);
+  if (meant !== undefined) throw invalidFault(`there is no subresource ${JSON.stringify(text)}. Did you mean ${JSON.stringify(meant)}?`);
 }

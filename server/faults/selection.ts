@@ -1,7 +1,7 @@
 import type { ResourceAttributes } from "../auth/authorizer.js";
-import { checkTexts, oneOf, wrong } from "./check.js";
-import { patternOf } from "./pattern.js";
-import { type AskedFor, checkResource, checkSubresource, type ServedKinds, resourceTest } from "./resources.js";
+import { checkStrings, oneOf, invalidFault } from "./check.js";
+import { compilePattern } from "./pattern.js";
+import { type RequestedResource, checkResource, checkSubresource, type ServedKinds, compileResourceMatcher } from "./resources.js";
 
 export const VERBS = ["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"] as const;
 export type RequestVerb = (typeof VERBS)[number];
@@ -25,14 +25,14 @@ export const SELECTION = ["verb", "resource", "subresource", "namespace", "name"
 
 /** Throws a 400 with the allowed values. Other options are ignored here. */
 export function checkSelection(selection: RequestSelection, known: ServedKinds): void {
-  checkTexts(selection as Readonly<Record<string, unknown>>, SELECTION);
-  for (const verb of [selection.verb ?? []].flat()) if (!VERBS.includes(verb)) throw wrong(`there is no verb ${verb}, only ${oneOf(VERBS)}`);
+  checkStrings(selection as Readonly<Record<string, unknown>>, SELECTION);
+  for (const verb of [selection.verb ?? []].flat()) if (!VERBS.includes(verb)) throw invalidFault(`there is no verb ${verb}, only ${oneOf(VERBS)}`);
   for (const resource of [selection.resource ?? []].flat()) checkResource(resource, known);
   for (const subresource of [selection.subresource ?? []].flat()) checkSubresource(subresource, known);
 }
 
 /** The parts of a request that a selection needs. */
-export type Selectable = Pick<ResourceAttributes, "verb" | "namespace" | "name"> & AskedFor & { readonly user: string };
+export type Selectable = Pick<ResourceAttributes, "verb" | "namespace" | "name"> & RequestedResource & { readonly user: string };
 
 type RequestMatcher = (request: Selectable) => boolean;
 
@@ -41,7 +41,7 @@ export function compileRequestSelection({ verb, resource, subresource, namespace
   const tests: RequestMatcher[] = [];
   const add = (wanted: OneOrMore<string> | undefined, part: (request: Selectable) => string): void => {
     if (wanted === undefined) return;
-    const patterns = [wanted].flat().map(patternOf);
+    const patterns = [wanted].flat().map(compilePattern);
     tests.push((request) => {
       const text = part(request);
       return patterns.some((fits) => fits(text));
@@ -49,7 +49,7 @@ export function compileRequestSelection({ verb, resource, subresource, namespace
   };
   add(verb, (request) => request.verb);
   if (resource !== undefined) {
-    const wanted = [resource].flat().map((text) => resourceTest(text, known));
+    const wanted = [resource].flat().map((text) => compileResourceMatcher(text, known));
     tests.push((request) => wanted.some((fits) => fits(request)));
   }
   add(subresource, (request) => request.subresource);

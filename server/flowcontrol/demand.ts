@@ -1,10 +1,10 @@
 /** The seats that a level needed over time. Sources: apiserver pkg/util/flowcontrol fairqueuing/integrator.go, apf_controller.go seatDemandStats. */
-import type { Wants } from "./shares.js";
+import type { SeatDemand } from "./shares.js";
 
 /** The weight of the past for each period of ten seconds: it falls to a half in five minutes. */
-const REMEMBERED = 0.977;
+const SMOOTHING_COEFFICIENT = 0.977;
 
-export class Demand implements Wants {
+export class Demand implements SeatDemand {
   peak = 0;
   smoothed = 0;
   private wanted = 0;
@@ -34,7 +34,7 @@ export class Demand implements Wants {
     const passed = now - this.began;
     const average = passed > 0 ? this.sum / passed : 0;
     const usual = average + Math.sqrt(Math.max(0, passed > 0 ? this.squares / passed - average ** 2 : 0));
-    const kept = REMEMBERED ** periods;
+    const kept = SMOOTHING_COEFFICIENT ** periods;
     this.smoothed = Math.max(usual, kept * this.smoothed + (1 - kept) * usual);
     this.peak = this.most;
     Object.assign(this, { began: now, most: this.wanted, sum: 0, squares: 0 });

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 
 /** Chooses `size` different queues. */
-export function handOf(schema: string, flow: string, queues: number, size: number): number[] {
+export function dealHand(schema: string, flow: string, queues: number, size: number): number[] {
   let rest = createHash("sha256").update(`${schema}\0${flow}`).digest().readBigUInt64LE();
   const drawn: number[] = [];
   for (let left = queues; drawn.length < size; left--) {

@@ -9,7 +9,7 @@ import type { Store } from "../../storage/store.js";
 import type { AuthorizationAttributes } from "../auth/authorizer.js";
 import type { StreamClock } from "../http/watchstream.js";
 import type { UserInfo } from "../pipeline/types.js";
-import { type FlowConfig, configOf, type LevelConfig, type FlowSchemaConfig, seatsOf } from "./config.js";
+import { type FlowConfig, getFlowConfig, type LevelConfig, type FlowSchemaConfig, computeSeats } from "./config.js";
 import { PriorityLevel } from "./level.js";
 import { matchesSubject, isCovered, type FlowRule } from "./rules.js";
 
@@ -17,7 +17,7 @@ export type { FlowSchemaConfig as Schema } from "./config.js";
 
 const ADJUSTED_MS = 10_000;
 /** The number of users whose rules are cached. */
-const MOST_USERS = 500;
+const MAX_CACHED_USERS = 500;
 
 interface FlowCandidate {
   readonly schema: FlowSchemaConfig;
@@ -46,7 +46,7 @@ export class FlowControl {
     return schemas.find(({ name }) => name === "catch-all") as FlowSchemaConfig;
   }
 
-  levelOf({ name, spec }: LevelConfig): PriorityLevel {
+  getLevel({ name, spec }: LevelConfig): PriorityLevel {
     let level = this.levels.get(name);
     if (!level) {
       level = new PriorityLevel(name, this.clock, () => this.watchDemand());
@@ -58,7 +58,7 @@ export class FlowControl {
 
   /** All levels by name, including deleted ones that still have requests. */
   get all(): readonly PriorityLevel[] {
-    for (const level of this.config.levels.values()) this.levelOf(level);
+    for (const level of this.config.levels.values()) this.getLevel(level);
     return [...this.levels.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
@@ -79,7 +79,7 @@ export class FlowControl {
     const all = schemas.flatMap((schema) => schema.rules.filter((rule) => matchesSubject(rule, user)).map((rule) => ({ schema, rule })));
     const last = all.findIndex(({ rule }) => rule.isForAll);
     const candidates = last < 0 ? all : all.slice(0, last + 1);
-    if (this.users.size >= MOST_USERS) this.users.clear();
+    if (this.users.size >= MAX_CACHED_USERS) this.users.clear();
     this.users.set(name, { groups, candidates });
     return candidates;
   }
@@ -99,14 +99,14 @@ export class FlowControl {
       };
       for (const prefix of [schemas, levels]) this.store.watch({ prefix, after: this.store.revision, onEvents });
     }
-    const config = configOf(this.store.list(schemas).entries, this.store.list(levels).entries);
+    const config = getFlowConfig(this.store.list(schemas).entries, this.store.list(levels).entries);
     if (this.levels.size > 0) this.share(config);
     return config;
   }
 
   /** Sets the seats of each level. A deleted level keeps its seats until it is idle. */
   private share({ levels }: FlowConfig): void {
-    const seats = seatsOf(levels, new Map([...this.levels].map(([name, { demand }]) => [name, demand])));
+    const seats = computeSeats(levels, new Map([...this.levels].map(([name, { demand }]) => [name, demand])));
     for (const [name, level] of this.levels) {
       const config = levels.get(name);
       if (config) level.configure(config.spec, seats.get(name) ?? 0);

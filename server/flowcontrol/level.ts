@@ -5,7 +5,7 @@
 import type { PriorityLevelConfigurationSpec } from "../../kinds/schema/api/flowcontrol.v1.js";
 import type { StreamClock } from "../http/watchstream.js";
 import { Demand } from "./demand.js";
-import { handOf } from "./hand.js";
+import { dealHand } from "./hand.js";
 import { RetryAfter } from "./retryafter.js";
 
 /** A 429. Upstream returns it outside of the API, as plain text. */
@@ -48,10 +48,10 @@ export interface FlowSeat extends FlowRequest {
 }
 
 /** The maximum number of flow schemas with counts, because schemas can be deleted. */
-const MOST_SCHEMAS = 200;
+const MAX_SCHEMAS = 200;
 
 function count(counts: Map<string, number>, schema: string): void {
-  if (counts.size >= MOST_SCHEMAS && !counts.has(schema)) counts.clear();
+  if (counts.size >= MAX_SCHEMAS && !counts.has(schema)) counts.clear();
   counts.set(schema, (counts.get(schema) ?? 0) + 1);
 }
 
@@ -62,7 +62,7 @@ function bySchema(all: readonly FlowRequest[]): ReadonlyMap<string, number> {
 }
 
 /** The assumed duration of a request before it has ended. */
-const GUESS_MS = 3;
+const ESTIMATED_DURATION_MS = 3;
 
 export class PriorityLevel {
   private limit = 0;
@@ -149,12 +149,12 @@ export class PriorityLevel {
     const now = this.clock.now();
     const { queuing } = this;
     if (!queuing) {
-      if (!this.isFree) throw this.refusal(flow);
-      return this.sit(flow, undefined, now);
+      if (!this.isFree) throw this.rejectionError(flow);
+      return this.occupySeat(flow, undefined, now);
     }
     this.advance(now);
     const queue = this.choose(flow);
-    if (this.counts.held >= this.limit && queue.waiting.length >= (queuing.queueLengthLimit ?? 0)) throw this.refusal(flow);
+    if (this.counts.held >= this.limit && queue.waiting.length >= (queuing.queueLengthLimit ?? 0)) throw this.rejectionError(flow);
     if (queue.waiting.length + queue.seated.size === 0) queue.next = this.progress;
     return new Promise((resolve, reject) => {
       let timer: unknown;
@@ -175,7 +175,7 @@ export class PriorityLevel {
         this.counts.waiting--;
         this.counts.cancelled++;
         this.tell();
-        reject(this.refusal(flow));
+        reject(this.rejectionError(flow));
       };
       timer = this.clock.setTimeout(giveUp, longestMs);
       onWait?.(giveUp);
@@ -193,7 +193,7 @@ export class PriorityLevel {
     const { queue } = seat;
     (queue ?? this).seated.delete(seat);
     // corrects the queue's progress from the assumed to the real duration
-    if (queue) queue.next += now - seat.began - GUESS_MS;
+    if (queue) queue.next += now - seat.began - ESTIMATED_DURATION_MS;
     this.tell();
     this.dispatch();
   }
@@ -203,9 +203,9 @@ export class PriorityLevel {
     while (this.counts.waiting > 0 && this.counts.held < this.limit) {
       const queue = this.queues.filter((one) => one.waiting.length > 0).reduce((a, b) => (this.turnOf(b) < this.turnOf(a) ? b : a));
       const waiter = queue.waiting.shift() as QueuedRequest;
-      queue.next = Math.max(queue.next, waiter.arrived) + GUESS_MS;
+      queue.next = Math.max(queue.next, waiter.arrived) + ESTIMATED_DURATION_MS;
       this.counts.waiting--;
-      waiter.go(this.sit(waiter.flow, queue, waiter.since));
+      waiter.go(this.occupySeat(waiter.flow, queue, waiter.since));
     }
   }
 
@@ -214,7 +214,7 @@ export class PriorityLevel {
     return Math.max(next, waiting[0]?.arrived ?? 0);
   }
 
-  private sit(flow: RequestFlow, queue: FlowQueue | undefined, since: number): FlowSeat {
+  private occupySeat(flow: RequestFlow, queue: FlowQueue | undefined, since: number): FlowSeat {
     const seat: FlowSeat = { flow, queue, since, began: this.clock.now() };
     (queue ?? this).seated.add(seat);
     this.counts.held++;
@@ -222,7 +222,7 @@ export class PriorityLevel {
     return seat;
   }
 
-  private refusal({ schema }: RequestFlow): TooManyRequests {
+  private rejectionError({ schema }: RequestFlow): TooManyRequests {
     this.counts.refused++;
     count(this.refused, schema);
     this.retryAfter.note(this.clock.now());
@@ -236,7 +236,7 @@ export class PriorityLevel {
   /** The shortest of the queues that the flow may use; the search begins with another one each time. */
   private choose({ schema, distinguisher }: RequestFlow): FlowQueue {
     const { queues = 1, handSize = 1 } = this.queuing ?? {};
-    const hand = handOf(schema, queues > 1 ? distinguisher : "", queues, handSize);
+    const hand = dealHand(schema, queues > 1 ? distinguisher : "", queues, handSize);
     const first = this.dealt++ % hand.length;
     const dealt = [...hand.slice(first), ...hand.slice(0, first)].map((index) => this.queues[index] as FlowQueue);
     return dealt.reduce((a, b) => (b.waiting.length < a.waiting.length ? b : a));

@@ -1,6 +1,6 @@
 /** Matches requests with flow schemas. Source: apiserver pkg/util/flowcontrol/rule.go. */
 import type { FlowSchemaSpec, NonResourcePolicyRule, PolicyRulesWithSubjects, ResourcePolicyRule, Subject } from "../../kinds/schema/api/flowcontrol.v1.js";
-import { type AuthorizationAttributes, isPath, type PathAttributes, type ResourceAttributes } from "../auth/authorizer.js";
+import { type AuthorizationAttributes, isNonResourceRequest, type NonResourceAuthAttributes, type ResourceAttributes } from "../auth/authorizer.js";
 import type { UserInfo } from "../pipeline/types.js";
 
 /** `isForAll`: the rule matches all requests of its subjects, so their attributes are not needed. */
@@ -12,7 +12,7 @@ export interface FlowRule extends PolicyRulesWithSubjects {
 const isAny = (list: readonly string[] | null | undefined): boolean => list?.length === 1 && list[0] === "*";
 const has = (list: readonly string[] | null | undefined, wanted: string): boolean => isAny(list) || list?.includes(wanted) === true;
 
-export const rulesOf = ({ rules = [] }: FlowSchemaSpec): FlowRule[] =>
+export const compileFlowRules = ({ rules = [] }: FlowSchemaSpec): FlowRule[] =>
   rules.map((rule) => ({
     ...rule,
     isForAll:
@@ -41,7 +41,7 @@ function isSubject({ kind, user, group, serviceAccount }: Subject, { name, group
 
 /** Whether the rule covers the request's attributes. */
 export const isCovered = ({ resourceRules = [], nonResourceRules = [] }: PolicyRulesWithSubjects, about: AuthorizationAttributes): boolean =>
-  isPath(about) ? nonResourceRules.some((rule) => coversPath(rule, about)) : resourceRules.some((rule) => coversResource(rule, about));
+  isNonResourceRequest(about) ? nonResourceRules.some((rule) => coversPath(rule, about)) : resourceRules.some((rule) => coversResource(rule, about));
 
 function coversResource(rule: ResourcePolicyRule, { verb, group, resource, subresource, namespace }: ResourceAttributes): boolean {
   return (
@@ -52,7 +52,7 @@ function coversResource(rule: ResourcePolicyRule, { verb, group, resource, subre
   );
 }
 
-function coversPath({ verbs, nonResourceURLs }: NonResourcePolicyRule, { verb, path }: PathAttributes): boolean {
+function coversPath({ verbs, nonResourceURLs }: NonResourcePolicyRule, { verb, path }: NonResourceAuthAttributes): boolean {
   const isBelow = (url: string): boolean => {
     const folder = url.replace(/\*$/, "");
     return path.startsWith(folder.endsWith("/") ? folder : `${folder}/`);

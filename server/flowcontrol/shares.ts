@@ -17,7 +17,7 @@ export interface SeatBounds {
 }
 
 /** The seats that a level needed recently. */
-export interface Wants {
+export interface SeatDemand {
   /** The maximum at one time. */
   readonly peak: number;
   /** An average that falls slowly. */
@@ -26,7 +26,7 @@ export interface Wants {
 
 const sharesOf = ({ limited, exempt }: PriorityLevelConfigurationSpec): number => limited?.nominalConcurrencyShares ?? exempt?.nominalConcurrencyShares ?? 0;
 
-export function boundsOf(levels: readonly PriorityLevelConfigurationSpec[], seats = SERVER_SEATS): SeatBounds[] {
+export function computeSeatBounds(levels: readonly PriorityLevelConfigurationSpec[], seats = SERVER_SEATS): SeatBounds[] {
   const sum = levels.reduce((shares, level) => shares + sharesOf(level), 0);
   return levels.map((level) => {
     const { lendablePercent = 0 } = level.limited ?? level.exempt ?? {};
@@ -38,7 +38,7 @@ export function boundsOf(levels: readonly PriorityLevelConfigurationSpec[], seat
 }
 
 /** The current seats of levels with type Limited. The exempt level first gets all the seats that it wants. */
-export function allocate(levels: readonly (SeatBounds & Wants)[], exempt: SeatBounds & Pick<Wants, "peak">): number[] {
+export function allocate(levels: readonly (SeatBounds & SeatDemand)[], exempt: SeatBounds & Pick<SeatDemand, "peak">): number[] {
   const total = levels.reduce((sum, { nominal }) => sum + nominal, exempt.nominal);
   const wanted = levels.map(({ nominal, least, peak }) => Math.max(least, Math.min(nominal, peak)));
   const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
@@ -50,7 +50,7 @@ export function allocate(levels: readonly (SeatBounds & Wants)[], exempt: SeatBo
     const lower = wanted[i] as number;
     return { lower, upper: level.most, target: Math.max(lower, level.smoothed, 0.001) };
   });
-  return fair(total, bounded).map(Math.round);
+  return fairShares(total, bounded).map(Math.round);
 }
 
 interface Bounded {
@@ -60,7 +60,7 @@ interface Bounded {
 }
 
 /** Divides a sum: all get the same multiple of their target, within their bounds. */
-function fair(sum: number, all: readonly Bounded[]): number[] {
+function fairShares(sum: number, all: readonly Bounded[]): number[] {
   const share = (multiple: number): number[] => all.map(({ lower, upper, target }) => Math.max(lower, Math.min(upper, multiple * target)));
   const total = (multiple: number): number => share(multiple).reduce((a, b) => a + b, 0);
   // between two of these marks, the total grows linearly

@@ -9,7 +9,7 @@ export interface AcceptClause {
 /** Removes only spaces: tabs belong to the text. */
 const trim = (text: string): string => text.replace(/^ +| +$/g, "");
 
-function clauseOf(part: string): AcceptClause | undefined {
+function parseClause(part: string): AcceptClause | undefined {
   const [range = "", ...raw] = trim(part).split(";");
   const [first = "", subtype = "", ...more] = range.split("/");
   const type = trim(first);
@@ -29,7 +29,7 @@ const wildcards = (c: AcceptClause): number => Number(c.type === "*") + Number(c
 
 /** The clauses of an Accept header, best first: by weight, then the less general; invalid clauses are ignored. Source: goautoneg.ParseAccept. */
 export function parseAccept(header: string): AcceptClause[] {
-  const clauses = header.split(",").flatMap((part) => clauseOf(part) ?? []);
+  const clauses = header.split(",").flatMap((part) => parseClause(part) ?? []);
   return clauses.sort((a, b) => b.q - a.q || wildcards(a) - wildcards(b));
 }
 

@@ -5,11 +5,11 @@ import { storagePrefix } from "../../kinds/kind.js";
 import { type ApiGroup, compareVersions } from "../../kinds/groups.js";
 import type { APIServiceSpec } from "../../kinds/schema/api/apiregistration.v1.js";
 import type { Store } from "../../storage/index.js";
-import { objectOf } from "../pipeline/objects.js";
+import { decodeEntry } from "../pipeline/objects.js";
 
 /** Adds the groups of APIServices to the list of groups. Source: kube-aggregator pkg/apiserver handler_apis.go. */
 
-interface Registered {
+interface RegisteredVersion {
   readonly version: string;
   readonly priority: Priority;
 }
@@ -23,7 +23,7 @@ const priorityOf = (group: string, version: string): Priority => builtInPriority
  * priority in another way.
  */
 export function registeredGroups(kinds: KindCatalogue, store: Store, form: "plain" | "aggregated"): ApiGroup[] {
-  const groups = new Map<string, Registered[]>();
+  const groups = new Map<string, RegisteredVersion[]>();
   const add = (group: string, version: string, priority: Priority): void => {
     const known = groups.get(group);
     if (known) known.push({ version, priority });
@@ -31,7 +31,7 @@ export function registeredGroups(kinds: KindCatalogue, store: Store, form: "plai
   };
   for (const { name, versions } of kinds.groups) for (const version of versions) add(name, version, priorityOf(name, version));
   for (const entry of store.list(storagePrefix(apiService)).entries) {
-    const { group, version, groupPriorityMinimum, versionPriority, service } = objectOf(entry, apiService).spec as APIServiceSpec;
+    const { group, version, groupPriorityMinimum, versionPriority, service } = decodeEntry(entry, apiService).spec as APIServiceSpec;
     if (!group || !version || kinds.hasVersion(group, version) || (form === "aggregated" && !service)) continue;
     add(group, version, { group: groupPriorityMinimum, version: versionPriority });
   }

@@ -7,39 +7,39 @@ import { storageKey } from "../../kinds/kind.js";
 import type { KeyValue } from "../../storage/store.js";
 import { StorageError } from "../../storage/errors.js";
 import type { Aggregator } from "../aggregation/index.js";
-import type { Audience } from "../audit/audience.js";
-import { attributesOf } from "../auth/attributes.js";
-import type { Authenticator, Soon } from "../auth/authenticator.js";
+import type { AuditBroadcaster } from "../audit/audience.js";
+import { getAuthorizerAttributes } from "../auth/attributes.js";
+import type { Authenticator, MaybePromise } from "../auth/authenticator.js";
 import { type AuthorizationAttributes, isPrivileged } from "../auth/authorizer.js";
-import { forbiddenBy } from "../auth/forbidden.js";
-import { createImpersonation, impersonates, wantedUser } from "../auth/impersonation.js";
-import type { ServerCounts } from "../counts/index.js";
+import { forbiddenStatusError } from "../auth/forbidden.js";
+import { createImpersonation, hasImpersonationHeaders, parseImpersonatedUser } from "../auth/impersonation.js";
+import type { ServerMetrics } from "../counts/index.js";
 import { ApiError, badRequest, bareError, internalError, methodNotSupported, type Status, unauthorized } from "../errors.js";
 import type { RequestFaults } from "../faults/requests.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import { TooManyRequests } from "../flowcontrol/level.js";
-import { needsMeasuring, prepareToMeasure } from "../pipeline/requestlimit.js";
+import { needsMeasuring, loadSizeMeasurer } from "../pipeline/requestlimit.js";
 import type { Services, UserInfo } from "../pipeline/types.js";
 import type { StreamingRuntime } from "../streams/pods.js";
 import { serves } from "../../kinds/releases/index.js";
-import { auditId, record } from "./audited.js";
-import { MAX_HEAD_BYTES, prepareConnections, refuseBytes } from "./connection.js";
+import { auditId, startAudit } from "./audited.js";
+import { MAX_REQUEST_HEADER_BYTES, configureConnections, handleClientError } from "./connection.js";
 import type { ReplicaPool } from "../replica/index.js";
-import { isLong } from "../replica/weight.js";
+import { isExpensiveWrite } from "../replica/weight.js";
 import { dispatch } from "./dispatch.js";
-import { serveFaulty } from "./faulty.js";
+import { serveWithFaults } from "./faulty.js";
 import type { DispatchServices, ResourceRequest } from "./handlers/call.js";
 import { resourceError } from "./handlers/routing.js";
-import { type Accepted, negotiate } from "./negotiate.js";
-import type { NonResource } from "./nonresource.js";
+import { type NegotiatedMediaType, negotiate } from "./negotiate.js";
+import type { NonResourceHandler } from "./nonresource.js";
 import { plainNotFound } from "./plain.js";
-import { flag, parseQuery } from "./query.js";
+import { booleanParameter, parseQuery } from "./query.js";
 import { hasBody, receiveBody } from "./receivebody.js";
 import { type ParsedPath, parsePath, type ResourcePath } from "./requestinfo.js";
 import { sendStatus } from "./respond.js";
-import { followClients, type TlsOptions, tlsSettings } from "./tls.js";
-import { connectionOf, routeUpgrades } from "./upgrade.js";
-import { type ApiRequest, receive, refuse } from "./visit.js";
+import { trackClientCertificates, type TlsOptions, tlsSettings } from "./tls.js";
+import { getUpgradeConnection, routeUpgrades } from "./upgrade.js";
+import { type ApiRequest, applyFlowControl, sendTooManyRequests } from "./visit.js";
 import type { StreamClock } from "./watchstream.js";
 
 export interface AppOptions {
@@ -51,11 +51,11 @@ export interface AppOptions {
   /** Which requests go first when too many wait; absent: all. */
   readonly flows?: FlowControl;
   /** Records requests in the audit log; absent: there is none. */
-  readonly audit?: Pick<Audience, "isEmpty" | "record">;
+  readonly audit?: Pick<AuditBroadcaster, "isEmpty" | "record">;
   /** Counts requests, for /metrics. */
-  readonly counts?: Pick<ServerCounts, "admitting" | "requests">;
+  readonly counts?: Pick<ServerMetrics, "admitting" | "requests">;
   /** Documents outside the resources: version, health, discovery, OpenAPI. */
-  readonly nonResource: NonResource;
+  readonly nonResource: NonResourceHandler;
   /** Those who run pods. Without them, requests for logs and for what runs in a pod are refused. */
   readonly pods?: StreamingRuntime;
   /** Serve long requests; absent: this server does. */
@@ -68,30 +68,30 @@ export interface AppOptions {
   onInternalError?(error: unknown, request: FastifyRequest): void;
 }
 
-export const WIRE = { maxHeaderSize: MAX_HEAD_BYTES };
+export const HTTP_SERVER_OPTIONS = { maxHeaderSize: MAX_REQUEST_HEADER_BYTES };
 export const KEEP_ALIVE_MS = 180_000;
 const NO_QUERY = {};
 /** The one route has no schema. Fastify loads what would compile schemas where it is not told of something else. */
 const noSchemas = (): never => {
   throw new Error("a route has a schema, and nothing that compiles it");
 };
-const OWN_METHODS: readonly string[] = ["GET", "POST", "PUT", "PATCH", "DELETE"];
-const METHODS: readonly string[] = [...OWN_METHODS, "HEAD", "OPTIONS"];
+const RESOURCE_METHODS: readonly string[] = ["GET", "POST", "PUT", "PATCH", "DELETE"];
+const METHODS: readonly string[] = [...RESOURCE_METHODS, "HEAD", "OPTIONS"];
 
 /** An API server, as its requests need it. */
 export interface ServerContext {
   readonly options: AppOptions;
   readonly server: DispatchServices;
-  readonly admit: Admit;
+  readonly authorizeRequest: RequestAuthorizer;
   closeStreams(): void;
 }
 
-export function siteOf(options: AppOptions): ServerContext {
+export function createServerContext(options: AppOptions): ServerContext {
   const streams = new Set<() => void>();
   return {
     options,
     server: { services: options.services, clock: options.clock, streams, pods: options.pods, faults: options.faults, counts: options.counts?.requests },
-    admit: options.counts?.admitting(admission(options)) ?? admission(options),
+    authorizeRequest: options.counts?.admitting(createRequestAuthorizer(options)) ?? createRequestAuthorizer(options),
     closeStreams: () => {
       for (const stop of streams) stop();
     },
@@ -100,20 +100,20 @@ export function siteOf(options: AppOptions): ServerContext {
 
 /** An API server with a server of its own on the wire. */
 export function createApp(options: AppOptions): FastifyInstance & { closeStreams(): void } {
-  const site = siteOf(options);
+  const context = createServerContext(options);
   const { tls } = options;
-  const app = createRoutes(() => site, tls ? { https: { ...tlsSettings(tls), ...WIRE } } : { http: WIRE });
-  prepareConnections(app.server);
-  if (tls) followClients(app.server, tls);
+  const app = createRoutes(() => context, tls ? { https: { ...tlsSettings(tls), ...HTTP_SERVER_OPTIONS } } : { http: HTTP_SERVER_OPTIONS });
+  configureConnections(app.server);
+  if (tls) trackClientCertificates(app.server, tls);
   routeUpgrades(app.server, app.routing);
-  return Object.assign(app, { closeStreams: site.closeStreams });
+  return Object.assign(app, { closeStreams: context.closeStreams });
 }
 
 /**
  * The Fastify app: one route for everything, because the paths of an API server are data (kinds come and go) and not code. `at`: which API server is asked.
  * Lifecycle of a request: authentication → impersonation → authorization → body → dispatch → answer; every error ends in `sendError`.
  */
-export function createRoutes(at: (request: IncomingMessage) => ServerContext, wire: { https: object } | { http: object }): FastifyInstance {
+export function createRoutes(at: (request: IncomingMessage) => ServerContext, serverOptions: { https: object } | { http: object }): FastifyInstance {
   const settings: FastifyServerOptions & { https?: object; http?: object } = {
     exposeHeadRoutes: false,
     logger: false,
@@ -128,62 +128,62 @@ export function createRoutes(at: (request: IncomingMessage) => ServerContext, wi
         response.writeHead(400, { "content-type": "text/plain; charset=utf-8", connection: "close" }).end("400 Bad Request");
       },
     },
-    clientErrorHandler: refuseBytes,
-    ...wire,
+    clientErrorHandler: handleClientError,
+    ...serverOptions,
   };
   const app = Fastify(settings) as FastifyInstance;
   app.decorateRequest("audit", undefined);
   app.decorateRequest("visit", undefined);
   for (const method of app.supportedMethods) if (KNOWN_TO_NODE.includes(method)) app.addHttpMethod(method, { hasBody: false, overrideExisting: true });
-  const handler = (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => handle(at(request.raw), request, reply);
+  const handler = (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => handleRequest(at(request.raw), request, reply);
   app.route({ method: [...METHODS], url: "/*", handler });
   // methods that Fastify does not route at all
   app.setNotFoundHandler(handler);
   app.setErrorHandler(async (error, request, reply) => {
-    request.visit?.leave();
+    request.visit?.releaseSeat();
     await sendError(at(request.raw).options, error, request, reply);
   });
   return app;
 }
 
-async function handle(site: ServerContext, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
+async function handleRequest(context: ServerContext, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
   const id = auditId(request);
   reply.header("audit-id", id).header("cache-control", "no-cache, private");
-  const { audit } = site.options;
-  if (audit?.isEmpty === false) request.audit = record(audit, id, request, reply);
+  const { audit } = context.options;
+  if (audit?.isEmpty === false) request.audit = startAudit(audit, id, request, reply);
   // HTTP/1.1 keeps connections anyway, and Go says nothing of it; one that was to be upgraded is closed
-  if (!connectionOf(request.raw)) reply.raw.removeHeader("connection");
-  const entered = await enter(site, request, reply);
+  if (!getUpgradeConnection(request.raw)) reply.raw.removeHeader("connection");
+  const authorizedRequest = await authenticateAndAuthorize(context, request, reply);
   // a client that leaves before its body has come needs no seat any more
-  if (request.visit) reply.raw.once("close", () => request.visit?.leave());
+  if (request.visit) reply.raw.once("close", () => request.visit?.releaseSeat());
   // A body is read when its client may send it: upstream's filters stand before the handler, too. What goes on to a program may be of any size, and is read at
   // the program's pace.
-  if (hasBody(request) && !isProxied(entered.parsed)) {
+  if (hasBody(request) && !isProxied(authorizedRequest.parsed)) {
     const body = await receiveBody(request.raw, reply);
-    if (needsMeasuring(body.length)) await prepareToMeasure();
+    if (needsMeasuring(body.length)) await loadSizeMeasurer();
     request.body = body;
   }
-  await serve(site, entered, request, reply);
-  request.visit?.leave();
+  await routeRequest(context, authorizedRequest, request, reply);
+  request.visit?.releaseSeat();
   return reply;
 }
 
 const isProxied = (parsed: ParsedPath): boolean => parsed.type === "resource" && parsed.path.subresource === "proxy";
 
 /** Admits a request, and returns its user or the impersonated one. Throws 403 or 429. */
-export type Admit = (requestor: UserInfo, asked: ApiRequest) => Soon<UserInfo>;
+export type RequestAuthorizer = (requestor: UserInfo, apiRequest: ApiRequest) => MaybePromise<UserInfo>;
 
-function admission({ services: { authorizer }, flows }: AppOptions): Admit {
+function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions): RequestAuthorizer {
   const impersonate = createImpersonation(authorizer);
-  return (requestor, asked) => {
-    const { request, pathname, parsed, query } = asked;
-    const wanted = impersonates(request.headers) ? wantedUser(request.raw.rawHeaders) : undefined;
+  return (requestor, apiRequest) => {
+    const { request, pathname, parsed, query } = apiRequest;
+    const impersonated = hasImpersonationHeaders(request.headers) ? parseImpersonatedUser(request.raw.rawHeaders) : undefined;
     let known: AuthorizationAttributes | undefined;
-    const about = (): AuthorizationAttributes => {
-      known ??= attributesOf(requestor, request.method, pathname, parsed, query);
+    const getAttributes = (): AuthorizationAttributes => {
+      known ??= getAuthorizerAttributes(requestor, request.method, pathname, parsed, query);
       return known;
     };
-    const { user, constraint } = wanted ? impersonate(about(), wanted) : { user: requestor, constraint: undefined };
+    const { user, constraint } = impersonated ? impersonate(getAttributes(), impersonated) : { user: requestor, constraint: undefined };
     if (constraint !== undefined) request.audit?.as(user, constraint);
     const authorize = (): UserInfo => {
       // most requests need no attributes, as their user may do everything
@@ -191,14 +191,14 @@ function admission({ services: { authorizer }, flows }: AppOptions): Admit {
         request.audit?.authorized(true, "");
         return user;
       }
-      const attributes = { ...about(), user };
+      const attributes = { ...getAttributes(), user };
       const { allowed, reason } = authorizer.authorize(attributes);
       request.audit?.authorized(allowed, reason);
-      if (!allowed) throw forbiddenBy(attributes, reason);
+      if (!allowed) throw forbiddenStatusError(attributes, reason);
       return user;
     };
-    const turn = flows && receive(flows, user, about, asked);
-    return turn ? turn.then(authorize) : authorize();
+    const seat = flows && applyFlowControl(flows, user, getAttributes, apiRequest);
+    return seat ? seat.then(authorize) : authorize();
   };
 }
 
@@ -206,7 +206,7 @@ function admission({ services: { authorizer }, flows }: AppOptions): Admit {
 function checkTimeout(query: URLSearchParams, parsed: ParsedPath): void {
   const timeout = query.get("timeout");
   if (!timeout) return;
-  if (parsed.type === "resource" && (parsed.path.watch || parsed.path.subresource === "proxy" || flag(query, "watch") === true)) return;
+  if (parsed.type === "resource" && (parsed.path.watch || parsed.path.subresource === "proxy" || booleanParameter(query, "watch") === true)) return;
   try {
     parseDuration(timeout);
   } catch (error) {
@@ -214,7 +214,7 @@ function checkTimeout(query: URLSearchParams, parsed: ParsedPath): void {
   }
 }
 
-interface Entered {
+interface AuthorizedRequest {
   readonly user: UserInfo;
   readonly pathname: string;
   readonly query: URLSearchParams;
@@ -222,7 +222,7 @@ interface Entered {
 }
 
 /** Who asks, and for what. Throws 400, 401, 403 or 429. */
-async function enter({ options: { authenticator }, admit }: ServerContext, request: FastifyRequest, reply: FastifyReply): Promise<Entered> {
+async function authenticateAndAuthorize({ options: { authenticator }, authorizeRequest }: ServerContext, request: FastifyRequest, reply: FastifyReply): Promise<AuthorizedRequest> {
   const at = request.url.indexOf("?");
   const pathname = at < 0 ? request.url : request.url.slice(0, at);
   const query = parseQuery(at < 0 ? "" : request.url.slice(at + 1));
@@ -233,21 +233,21 @@ async function enter({ options: { authenticator }, admit }: ServerContext, reque
   const requestor = known instanceof Promise ? await known : known;
   if (!requestor) throw unauthorized();
   request.audit?.by(requestor);
-  const admitted = admit(requestor, { request, reply, pathname, parsed, query });
-  return { user: admitted instanceof Promise ? await admitted : admitted, pathname, query, parsed };
+  const authorizedUser = authorizeRequest(requestor, { request, reply, pathname, parsed, query });
+  return { user: authorizedUser instanceof Promise ? await authorizedUser : authorizedUser, pathname, query, parsed };
 }
 
-async function serve(site: ServerContext, { user, pathname, query, parsed }: Entered, request: FastifyRequest, reply: FastifyReply): Promise<void> {
-  const { options } = site;
+async function routeRequest(context: ServerContext, { user, pathname, query, parsed }: AuthorizedRequest, request: FastifyRequest, reply: FastifyReply): Promise<void> {
+  const { options } = context;
   const { visit } = request;
-  const server = visit ? { ...site.server, services: { ...site.server.services, outside: visit.outside } } : site.server;
+  const server = visit ? { ...context.server, services: { ...context.server.services, outside: visit.outside } } : context.server;
   const { kinds } = options.services;
   const [head, ...rest] = parsed.type === "other" ? parsed.parts : ["apis", parsed.path.group, parsed.path.version];
   const [group = "", version = ""] = rest;
   const served = kinds.hasVersion(group, version);
   if (!served && head === "apis" && rest.length === 2 && options.aggregator.has(group, version)) {
-    const pass = (): Promise<void> => options.aggregator.serve(group, version, { request, reply, user, open: server.streams });
-    return visit ? visit.outside(pass) : pass();
+    const forward = (): Promise<void> => options.aggregator.serve(group, version, { request, reply, user, open: server.streams });
+    return visit ? visit.outside(forward) : forward();
   }
   if (parsed.type === "other") return options.nonResource({ pathname, parts: parsed.parts, query, request, reply, user, open: server.streams });
   const { resource } = parsed.path;
@@ -257,16 +257,16 @@ async function serve(site: ServerContext, { user, pathname, query, parsed }: Ent
   }
   if (!kinds.hasOwn(group) && !isCustomPath(kinds, parsed.path, request.method)) return plainNotFound(reply);
   // upstream routes HEAD and OPTIONS only to what is behind a proxy
-  const methods = parsed.path.subresource === "proxy" ? METHODS : OWN_METHODS;
+  const methods = parsed.path.subresource === "proxy" ? METHODS : RESOURCE_METHODS;
   if (served && kinds.hasOwn(group) && !methods.includes(request.method)) throw methodNotSupported();
   const { faults, replicas } = options;
-  const asked: ResourceRequest = { user, path: parsed.path, query, request, reply };
-  const run = (using: DispatchServices): Promise<void> => {
-    if (!replicas || !isLong(request, () => findStoredEntry(options.services, parsed.path))) return dispatch(using, asked);
-    const pass = (): Promise<void> => replicas.serve(request, reply, user, query);
-    return visit ? visit.outside(pass) : pass();
+  const apiRequest: ResourceRequest = { user, path: parsed.path, query, request, reply };
+  const run = (dispatchServices: DispatchServices): Promise<void> => {
+    if (!replicas || !isExpensiveWrite(request, () => findStoredEntry(options.services, parsed.path))) return dispatch(dispatchServices, apiRequest);
+    const forward = (): Promise<void> => replicas.serve(request, reply, user, query);
+    return visit ? visit.outside(forward) : forward();
   };
-  return faults?.isEmpty === false ? serveFaulty(faults, server, asked, run) : run(server);
+  return faults?.isEmpty === false ? serveWithFaults(faults, server, apiRequest, run) : run(server);
 }
 
 /** What a path names, as it is stored. */
@@ -282,23 +282,23 @@ function isCustomPath(kinds: KindCatalogue, { group, version, resource, name, na
 }
 
 async function sendError(options: AppOptions, error: unknown, request: FastifyRequest, reply: FastifyReply): Promise<void> {
-  if (error instanceof TooManyRequests) return refuse(reply, error);
-  const known = error instanceof ApiError ? error : translateError(error);
+  if (error instanceof TooManyRequests) return sendTooManyRequests(reply, error);
+  const known = error instanceof ApiError ? error : translateStorageError(error);
   if (!known) options.onInternalError?.(error, request);
   const { status, headers } = known ?? internalError((error as Error).message);
   if (reply.raw.headersSent) {
     reply.raw.destroy();
     return;
   }
-  await sendStatus(reply, status as Status, acceptedOrNone(request), headers);
+  await sendStatus(reply, status as Status, tryNegotiate(request), headers);
 }
 
 /** A refusal of the store, in the API's words. Source: etcd api/v3rpc/rpctypes ErrNoSpace. */
-const translateError = (error: unknown): ApiError | undefined =>
+const translateStorageError = (error: unknown): ApiError | undefined =>
   error instanceof StorageError && error.code === "full" ? bareError("etcdserver: mvcc: database space exceeded") : undefined;
 
 /** How the client reads an error; undefined where it accepts nothing we have. */
-function acceptedOrNone(request: FastifyRequest): Accepted | undefined {
+function tryNegotiate(request: FastifyRequest): NegotiatedMediaType | undefined {
   try {
     return negotiate(request.headers.accept, { transforms: false, routed: false });
   } catch {

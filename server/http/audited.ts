@@ -8,12 +8,12 @@ import { escaped, goJson } from "../../apimachinery/gojson.js";
 import type { Kind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { schemaOfKind } from "../../kinds/schema/index.js";
-import type { Audience, RequestAudit } from "../audit/audience.js";
+import type { AuditBroadcaster, RequestAudit } from "../audit/audience.js";
 import type { AuditRequest } from "../audit/recording.js";
-import { attributesOf } from "../auth/attributes.js";
+import { getAuthorizerAttributes } from "../auth/attributes.js";
 import type { UserInfo } from "../pipeline/types.js";
-import { inMapOrder } from "../codec/custom.js";
-import { canonicalOf, copyToEdit } from "../pipeline/objects.js";
+import { withSortedKeys } from "../codec/custom.js";
+import { canonicalize, copyToEdit } from "../pipeline/objects.js";
 import { parseQuery } from "./query.js";
 import { parsePath } from "./requestinfo.js";
 
@@ -31,20 +31,20 @@ export const auditId = ({ headers }: FastifyRequest): string => (headers["audit-
 const utf8 = (header: string): string => (/[\x80-\xff]/.test(header) ? Buffer.from(header, "latin1").toString("utf8") : header);
 
 /** Source: audit.LogRequestMetadata. */
-const MAX_AGENT = 1024;
+const MAX_USER_AGENT_LENGTH = 1024;
 
-export function record(audience: Pick<Audience, "record">, auditID: string, request: FastifyRequest, reply: FastifyReply): RequestAudit {
+export function startAudit(auditLog: Pick<AuditBroadcaster, "record">, auditID: string, request: FastifyRequest, reply: FastifyReply): RequestAudit {
   const { url, method, headers, raw } = request;
   const agent = utf8(headers["user-agent"] ?? "");
-  const asked: AuditRequest = {
+  const auditRequest: AuditRequest = {
     auditID,
     requestURI: url,
-    userAgent: agent.length > MAX_AGENT ? `${agent.slice(0, MAX_AGENT)}...TRUNCATED` : agent,
+    userAgent: agent.length > MAX_USER_AGENT_LENGTH ? `${agent.slice(0, MAX_USER_AGENT_LENGTH)}...TRUNCATED` : agent,
     sourceIPs: sourceIPs(raw),
     about: (user) => about(user, method, url),
   };
-  const recording = audience.record(asked);
-  follow(reply.raw, recording);
+  const recording = auditLog.record(auditRequest);
+  auditResponse(reply.raw, recording);
   return recording;
 }
 
@@ -52,12 +52,12 @@ function about(user: UserInfo | undefined, method: string, url: string): ReturnT
   const at = url.indexOf("?");
   const pathname = at < 0 ? url : url.slice(0, at);
   const parsed = parsePath(pathname);
-  const attributes = attributesOf(user as UserInfo, method, pathname, parsed, parseQuery(at < 0 ? "" : url.slice(at + 1)));
+  const attributes = getAuthorizerAttributes(user as UserInfo, method, pathname, parsed, parseQuery(at < 0 ? "" : url.slice(at + 1)));
   return { attributes, version: parsed.type === "resource" ? parsed.path.version : "" };
 }
 
 /** Records when the response starts and ends, whichever handler writes it. */
-function follow(response: ServerResponse, recording: RequestAudit): void {
+function auditResponse(response: ServerResponse, recording: RequestAudit): void {
   const { writeHead, detachSocket, end } = response;
   const ended = (): void => recording.ended();
   response.writeHead = (code: number, ...rest: never[]) => {
@@ -101,8 +101,8 @@ export function auditObject(request: FastifyRequest, kind: Kind, object: KubeObj
   request.audit?.brings(object.metadata, () => {
     const given = copyToEdit(object);
     kind.defaults?.(given);
-    const shown = canonicalOf({ ...kind, schema: schemaOfKind(kind.group, kind.version, kind.kind) ?? kind.schema }, given);
-    return goJson(kind.schema.builtIn ? shown : inMapOrder(shown));
+    const shown = canonicalize({ ...kind, schema: schemaOfKind(kind.group, kind.version, kind.kind) ?? kind.schema }, given);
+    return goJson(kind.schema.builtIn ? shown : withSortedKeys(shown));
   });
   return object;
 }

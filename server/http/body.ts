@@ -5,21 +5,21 @@ import type { KubeObject } from "../../kinds/object.js";
 import type { Release } from "../../kinds/releases/index.js";
 import { schemaOfKind } from "../../kinds/schema/index.js";
 import { builtIn, type KindSchema } from "../../kinds/schema/schema.js";
-import { decodeBody as decode, type GroupVersionKind, jsonSource, NAMELESS, yamlSource } from "../codec/body.js";
+import { decodeBody as decode, type GroupVersionKind, jsonSource, EMPTY_GVK, yamlSource } from "../codec/body.js";
 import { DecodeError } from "../codec/errors.js";
-import { plain, type ExactJson } from "../codec/json.js";
+import { toPlainJson, type ExactJson } from "../codec/json.js";
 import { loadOnce } from "../codec/lazy.js";
 import { badRequest, unsupportedMediaType } from "../errors.js";
 import { checkTypeMeta } from "../pipeline/typemeta.js";
 import type { RequestContext } from "../pipeline/types.js";
-import { contentTypeOf, mediaTypeOf } from "./contenttype.js";
+import { getContentType, parseMediaType } from "./contenttype.js";
 
 const protobuf = loadOnce(() => import("../codec/protobuf/body.js"));
 const yamlCodec = loadOnce(() => import("../codec/yaml.js"));
 
-type BodyForm = "json" | "yaml" | "protobuf";
+type BodyFormat = "json" | "yaml" | "protobuf";
 
-const FORMS: ReadonlyMap<string, BodyForm> = new Map([
+const FORMS: ReadonlyMap<string, BodyFormat> = new Map([
   ["application/json", "json"],
   ["application/yaml", "yaml"],
   ["application/vnd.kubernetes.protobuf", "protobuf"],
@@ -31,18 +31,18 @@ const DELETE_OPTIONS = {
   schema: builtIn("io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions"),
 } as const;
 
-const bytesOf = (request: FastifyRequest): Buffer => (request.body as Buffer | undefined) ?? Buffer.alloc(0);
+const bodyBytes = (request: FastifyRequest): Buffer => (request.body as Buffer | undefined) ?? Buffer.alloc(0);
 
 /** The format of the body, JSON by default. Throws a 415 for other types. Source: negotiation.NegotiateInputSerializer. */
-function formOf(request: FastifyRequest): BodyForm {
-  const given = contentTypeOf(request);
-  const form = given === "" ? "json" : (FORMS.get(given) ?? FORMS.get(mediaTypeOf(given) ?? ""));
+function negotiateBodyFormat(request: FastifyRequest): BodyFormat {
+  const given = getContentType(request);
+  const form = given === "" ? "json" : (FORMS.get(given) ?? FORMS.get(parseMediaType(given) ?? ""));
   if (form) return form;
   throw unsupportedMediaType([...FORMS.keys()]);
 }
 
 /** Runs a decoder, and turns its errors into a 400 with their text. */
-async function refuseUndecodable<T>(run: () => Promise<T>): Promise<T> {
+async function withBadRequestErrors<T>(run: () => Promise<T>): Promise<T> {
   try {
     return await run();
   } catch (error) {
@@ -62,11 +62,11 @@ export async function decodeBody(
   ctx: RequestContext,
   { accepts = [], release }: { readonly accepts?: readonly string[]; readonly release?: Release } = {},
 ): Promise<KubeObject> {
-  const form = formOf(request);
+  const form = negotiateBodyFormat(request);
   const { group, version } = kind;
   const expected = { group, version, kind: kind.kind, accepts, schema: schema ?? schemaOfKind(group, version, kind.kind) ?? kind.schema };
-  const { object, strictErrors } = await refuseUndecodable(() =>
-    decode(bytesOf(request), expected, { yaml: form === "yaml", protobuf: form === "protobuf", strict: ctx.fieldValidation === "Strict", release }),
+  const { object, strictErrors } = await withBadRequestErrors(() =>
+    decode(bodyBytes(request), expected, { yaml: form === "yaml", protobuf: form === "protobuf", strict: ctx.fieldValidation === "Strict", release }),
   );
   object.metadata ??= {};
   if (!expected.schema.builtIn) checkTypeMeta(kind, object);
@@ -78,18 +78,18 @@ export async function decodeBody(
 
 /** The options in the body of a DELETE, undefined without one. */
 export async function decodeDeleteOptions(request: FastifyRequest): Promise<Record<string, unknown> | undefined> {
-  const bytes = bytesOf(request);
+  const bytes = bodyBytes(request);
   if (bytes.length === 0) return undefined;
-  const form = formOf(request);
+  const form = negotiateBodyFormat(request);
   // upstream decodes these with another codec, which has shorter errors
-  return refuseUndecodable(async () => {
+  return withBadRequestErrors(async () => {
     if (form === "protobuf") {
       const body = (await protobuf()).protobufBody(bytes);
       checkDeleteOptions(body.gvk);
       return body.decode(DELETE_OPTIONS.schema, DELETE_OPTIONS) as unknown as Record<string, unknown>;
     }
     const source = form === "yaml" ? await yamlSource(bytes) : jsonSource(bytes);
-    const gvk = source.gvk(NAMELESS);
+    const gvk = source.gvk(EMPTY_GVK);
     checkDeleteOptions(gvk);
     return source.decode(DELETE_OPTIONS.schema, gvk).object as unknown as Record<string, unknown>;
   });
@@ -107,12 +107,12 @@ const CONVERTING = "error converting YAML to JSON: ";
 export async function decodeApply(request: FastifyRequest): Promise<{ body: unknown; strictErrors: readonly string[] }> {
   const { yamlToJson } = await yamlCodec();
   try {
-    const { value, duplicates } = await yamlToJson(bytesOf(request));
+    const { value, duplicates } = await yamlToJson(bodyBytes(request));
     if (value !== null && (typeof value !== "object" || Array.isArray(value))) {
       const what = Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value;
       throw new DecodeError(`error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ${what} into Go value of type map[string]interface {}`);
     }
-    return { body: plain((value ?? {}) as ExactJson), strictErrors: duplicates };
+    return { body: toPlainJson((value ?? {}) as ExactJson), strictErrors: duplicates };
   } catch (error) {
     if (error instanceof DecodeError)
       throw badRequest(`error decoding YAML: ${/^(yaml: |unsupported map key|json: unsupported value)/.test(error.message) ? CONVERTING : ""}${error.message}`);

@@ -3,11 +3,11 @@ import type { Server } from "node:http";
 import type { Socket } from "node:net";
 
 /** The maximum length of the request line and all headers. Source: net/http DefaultMaxHeaderBytes, and the 4 KiB that initialReadLimitSize adds. */
-export const MAX_HEAD_BYTES = 1024 * 1024 + 4096;
+export const MAX_REQUEST_HEADER_BYTES = 1024 * 1024 + 4096;
 const RESET_AFTER_MS = 500;
 
 /** The answers of net/http to bytes that are no request, and to headers that are too long. */
-export function refuseBytes(error: Error, socket: Socket): void {
+export function handleClientError(error: Error, socket: Socket): void {
   const { code } = error as { code?: string };
   // each further piece of data causes this error again
   if (code === "ECONNRESET" || socket.destroyed || socket.writableEnded) return;
@@ -27,7 +27,7 @@ function destroyLater(socket: Socket): void {
 }
 
 /** The same for an answer that is sent before the request's body has arrived. */
-export function closeGently(socket: Socket): void {
+export function closeGracefully(socket: Socket): void {
   // Node calls this after the last answer was sent
   socket.destroySoon = () => {
     socket.end();
@@ -48,7 +48,7 @@ export function keepParsing(server: Server, opened: "secureConnection" | "connec
 }
 
 /** Prepares a server for the clients of an API server: the number of headers is not limited, only their length, as in net/http. */
-export function prepareConnections(server: Server, opened?: "secureConnection" | "connection"): void {
+export function configureConnections(server: Server, opened?: "secureConnection" | "connection"): void {
   // the default is 2,000, and Node drops further headers
   server.maxHeadersCount = 0;
   keepParsing(server, opened);

@@ -1,6 +1,6 @@
 import { fieldsOf } from "../../kinds/schema/index.js";
 import type { BuiltInSchema } from "../../kinds/schema/schema.js";
-import { flag } from "./query.js";
+import { booleanParameter } from "./query.js";
 
 /**
  * The options of a connection, such as PodExecOptions: each field is a query parameter, except for `path`, which is the path after the subresource. Source:
@@ -12,7 +12,7 @@ export function connectOptions({ name }: BuiltInSchema, query: URLSearchParams, 
     if (field === "path") options[field] = path;
     if (field === "path" || !query.has(field)) continue;
     if (type.k === "list") options[field] = type.of.k === "scalar" && type.of.name === "string" ? query.getAll(field) : query.getAll(field).map(Number);
-    else options[field] = type.k === "scalar" && type.name === "bool" ? flag(query, field) : query.get(field);
+    else options[field] = type.k === "scalar" && type.name === "bool" ? booleanParameter(query, field) : query.get(field);
   }
   return options;
 }

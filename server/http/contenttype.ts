@@ -1,14 +1,14 @@
 import type { FastifyRequest } from "fastify";
 
 /** The Content-Type header as the client sent it; "" without one. */
-export const contentTypeOf = ({ headers }: FastifyRequest): string => headers["content-type"] ?? "";
+export const getContentType = ({ headers }: FastifyRequest): string => headers["content-type"] ?? "";
 
 const TOKEN = "[!#$%&'*+\\-.^_`|~0-9A-Za-z]+";
 const TYPE = new RegExp(`^${TOKEN}(?:/${TOKEN})?$`);
 const PARAMETER = new RegExp(`^\\s*;\\s*(${TOKEN})\\s*=\\s*(?:${TOKEN}|"(?:[^"\\\\]|\\\\.)*")`);
 
 /** The media type in a Content-Type header, in lower case; undefined when it is invalid. Source: mime.ParseMediaType. */
-export function mediaTypeOf(header: string): string | undefined {
+export function parseMediaType(header: string): string | undefined {
   const [base = ""] = header.split(";");
   const type = base.trim().toLowerCase();
   if (!TYPE.test(type)) return undefined;

@@ -2,15 +2,15 @@ import { type Duplex, Readable } from "node:stream";
 import { badRequest, methodNotSupported, unknownResource } from "../errors.js";
 import type { NonResourceRequest } from "./nonresource.js";
 import { sendRawJson } from "./respond.js";
-import { connectionOf } from "./upgrade.js";
+import { getUpgradeConnection } from "./upgrade.js";
 
 /** The answer of a route that keeps the connection for bytes of its own. The client asks for that with the header `Upgrade`. */
-export class Takeover {
+export class ConnectionHijack {
   constructor(readonly take: (connection: Duplex) => void) {}
 }
 
-function takeOver({ take }: Takeover, { request, reply, open }: NonResourceRequest): void {
-  const connection = connectionOf(request.raw);
+function hijackConnection({ take }: ConnectionHijack, { request, reply, open }: NonResourceRequest): void {
+  const connection = getUpgradeConnection(request.raw);
   if (!connection) throw badRequest("Upgrade request required");
   const { socket, head } = connection;
   reply.hijack();
@@ -38,12 +38,12 @@ export type ControlRoutes = Readonly<Record<string, ControlRoute>>;
  * Serves `/mockube/`: commands that the Kubernetes API does not have. The cluster's own roles allow them only to administrators, like all non-resource paths;
  * arguments are in the query, so that curl is enough.
  */
-export async function control(routes: ControlRoutes, call: NonResourceRequest): Promise<void> {
+export async function serveControl(routes: ControlRoutes, call: NonResourceRequest): Promise<void> {
   const { parts, query, request, reply } = call;
   const name = parts.slice(1).join("/");
   const route = Object.hasOwn(routes, `${request.method} ${name}`) ? routes[`${request.method} ${name}`] : undefined;
   const answer = await route?.(query, (request.body as Buffer | undefined) ?? Buffer.alloc(0));
-  if (answer instanceof Takeover) return takeOver(answer, call);
+  if (answer instanceof ConnectionHijack) return hijackConnection(answer, call);
   if (answer instanceof Readable) return void reply.header("content-type", "application/x-ndjson").send(answer);
   if (answer) return sendRawJson(reply, answer);
   if (Object.keys(routes).some((key) => key.endsWith(` ${name}`))) throw methodNotSupported();
@@ -51,7 +51,7 @@ export async function control(routes: ControlRoutes, call: NonResourceRequest): 
 }
 
 /** A required argument. Throws a 400 when it is missing. */
-export function required(query: URLSearchParams, name: string): string {
+export function requiredParameter(query: URLSearchParams, name: string): string {
   const value = query.get(name);
   if (!value) throw badRequest(`parameter ${name} is required`);
   return value;

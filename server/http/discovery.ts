@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import type { ApiGroup } from "../../kinds/groups.js";
 import { ALL_VERBS, apiVersionOf, type Kind, storedKind } from "../../kinds/kind.js";
 import { VIEW_VERBS } from "../../kinds/status.js";
-import { viewOf } from "../pipeline/strategy.js";
+import { getSubresourceView } from "../pipeline/strategy.js";
 
-interface Sub {
+interface DiscoverySubresource {
   readonly name: string;
   readonly kind: string;
   readonly group: string;
@@ -13,10 +13,10 @@ interface Sub {
 }
 
 /** The subresources of a kind, by name. */
-function subresourcesOf(kind: Kind): Sub[] {
-  const subs: Sub[] = [];
+function subresourcesOf(kind: Kind): DiscoverySubresource[] {
+  const subs: DiscoverySubresource[] = [];
   for (const name of [...(kind.status ? ["status"] : []), ...(kind.views ?? []).map((v) => v.name)]) {
-    const view = viewOf(kind, name);
+    const view = getSubresourceView(kind, name);
     if (view) subs.push({ name, kind: kind.kind, group: "", version: "", verbs: view.verbs });
   }
   if (kind.scale) subs.push({ name: "scale", kind: "Scale", group: "autoscaling", version: "v1", verbs: VIEW_VERBS });

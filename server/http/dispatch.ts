@@ -2,7 +2,7 @@
 import { ALL_VERBS, type Kind, type Verb } from "../../kinds/kind.js";
 import { serves } from "../../kinds/releases/index.js";
 import { unknownResource } from "../errors.js";
-import { viewOf } from "../pipeline/strategy.js";
+import { getSubresourceView } from "../pipeline/strategy.js";
 import { BUILT_IN_ROUTING } from "./handlers/builtin.js";
 import { type DispatchServices, ResourceCall, type ResourceHandler, type ResourceRequest } from "./handlers/call.js";
 import { deleteCollection, listOrWatch } from "./handlers/collection.js";
@@ -28,12 +28,12 @@ const HANDLERS: Readonly<Record<Verb, ResourceHandler>> = {
 };
 
 /** Serves a request on a resource path. Throws ApiErrors. */
-export async function dispatch(server: DispatchServices, asked: ResourceRequest): Promise<void> {
-  const { path } = asked;
+export async function dispatch(server: DispatchServices, resourceRequest: ResourceRequest): Promise<void> {
+  const { path } = resourceRequest;
   const { kinds } = server.services;
   const kind = kinds.find(path.group, path.version, path.resource);
   if (!kind) throw serves(kinds.release, path) ? resourceError(path, path.resource) : unknownResource();
-  const call = new ResourceCall(server, asked, kind, kind.schema.builtIn ? BUILT_IN_ROUTING : CUSTOM_ROUTING);
+  const call = new ResourceCall(server, resourceRequest, kind, kind.schema.builtIn ? BUILT_IN_ROUTING : CUSTOM_ROUTING);
   checkPath(kind, call.path);
   call.warnOfDeprecation();
   return findHandler(call)(call);
@@ -60,7 +60,7 @@ function findHandler(call: ResourceCall): ResourceHandler {
   const verb = OBJECT_VERBS[method];
   if (!path.subresource) return HANDLERS[checkVerb(call, verb, kind.verbs)];
   if (path.subresource === "scale" && kind.scale) return SCALE_HANDLERS[checkVerb(call, verb, SCALE_VERBS) as ScaleVerb];
-  const view = viewOf(kind, path.subresource);
+  const view = getSubresourceView(kind, path.subresource);
   return view ? HANDLERS[checkVerb(call, verb, view.verbs)] : connectObject;
 }
 

@@ -7,44 +7,44 @@ import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { createSecureContext, createServer as createTlsServer, type SecureContext, TLSSocket, Server as TlsServer } from "node:tls";
 import type { FastifyInstance } from "fastify";
-import { type AppOptions, createRoutes, KEEP_ALIVE_MS, type ServerContext, siteOf, WIRE } from "./app.js";
-import { prepareConnections, refuseBytes } from "./connection.js";
-import { followClients, type TlsOptions, tlsSettings } from "./tls.js";
+import { type AppOptions, createRoutes, KEEP_ALIVE_MS, type ServerContext, createServerContext, HTTP_SERVER_OPTIONS } from "./app.js";
+import { configureConnections, handleClientError } from "./connection.js";
+import { trackClientCertificates, type TlsOptions, tlsSettings } from "./tls.js";
 import { routeUpgrades } from "./upgrade.js";
 
 /** The TLS context is made once, which takes longer than many tests. */
-export interface TlsEntrance {
+export interface TlsTerminator {
   /** Takes a new connection, does the TLS handshake, and passes it to this server. */
-  enter(socket: Socket, server: Server): void;
+  accept(socket: Socket, server: Server): void;
   /** The same for a connection within this process. */
-  enterInside(connection: Inner, server: Server): void;
+  acceptInProcess(connection: InProcessConnection, server: Server): void;
 }
 
 /** A connection within the process that has addresses like a socket. */
-export type Inner = Duplex & Pick<Socket, "remoteAddress" | "remotePort">;
+export type InProcessConnection = Duplex & Pick<Socket, "remoteAddress" | "remotePort">;
 
-const innerSockets = new WeakSet<Socket>();
+const inProcessSockets = new WeakSet<Socket>();
 
 /** Whether a client is within this process, where it does not use the machine's network. */
-export const isInner = (socket: Socket | undefined): boolean => socket !== undefined && innerSockets.has(socket);
+export const isInProcessSocket = (socket: Socket | undefined): boolean => socket !== undefined && inProcessSockets.has(socket);
 
 /** Source: net/http server.go. */
 const NOT_TLS = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
-export function createEntrance(options: TlsOptions): TlsEntrance {
+export function createTlsTerminator(options: TlsOptions): TlsTerminator {
   const secure = createTlsServer(tlsSettings(options));
-  followClients(secure, options);
+  trackClientCertificates(secure, options);
   // TLS makes a second socket with the same addresses
-  const ends = ({ localPort, remoteAddress, remotePort }: Socket): string => `${localPort} ${remoteAddress} ${remotePort}`;
-  const wanted = new Map<string, { readonly server: Server }>();
+  const addressKey = ({ localPort, remoteAddress, remotePort }: Socket): string => `${localPort} ${remoteAddress} ${remotePort}`;
+  const serversByAddress = new Map<string, { readonly server: Server }>();
   /** For connections within the process: their addresses are those of a simulated network, and two clusters may have the same ones. */
   const inner = new WeakMap<Socket, { readonly server: Server }>();
   secure.on("secureConnection", (socket) => {
-    const found = inner.get(socket) ?? wanted.get(ends(socket));
+    const found = inner.get(socket) ?? serversByAddress.get(addressKey(socket));
     if (found) found.server.emit(found.server instanceof TlsServer ? "secureConnection" : "connection", socket);
     else socket.destroy();
   });
-  secure.on("tlsClientError", refuseBytes);
+  secure.on("tlsClientError", handleClientError);
   let known: { readonly clients: unknown; readonly context: SecureContext } | undefined;
   /** slow to make, and made again when the authorities change */
   const contextOf = (): SecureContext => {
@@ -53,22 +53,22 @@ export function createEntrance(options: TlsOptions): TlsEntrance {
     return known.context;
   };
   return {
-    enter(socket, server) {
+    accept(socket, server) {
       if (socket.destroyed) return;
-      const key = ends(socket);
+      const key = addressKey(socket);
       const own = { server };
-      wanted.set(key, own);
+      serversByAddress.set(key, own);
       // another connection may have the same addresses by now
-      socket.once("close", () => wanted.get(key) === own && wanted.delete(key));
+      socket.once("close", () => serversByAddress.get(key) === own && serversByAddress.delete(key));
       secure.emit("connection", socket);
     },
-    enterInside(connection, server) {
+    acceptInProcess(connection, server) {
       const settings = { ...tlsSettings(options), isServer: true, secureContext: contextOf() };
       const socket = new TLSSocket(connection as unknown as Socket, settings);
       const { remoteAddress, remotePort } = connection;
       Object.defineProperties(socket, { remoteAddress: { value: remoteAddress }, remotePort: { value: remotePort } });
       inner.set(socket, { server });
-      innerSockets.add(socket);
+      inProcessSockets.add(socket);
       const refuse = ({ code }: NodeJS.ErrnoException): void => {
         if (code === "ERR_SSL_HTTP_REQUEST") connection.end(NOT_TLS);
         else connection.destroy();
@@ -82,27 +82,27 @@ export function createEntrance(options: TlsOptions): TlsEntrance {
   };
 }
 
-const ASKED = Symbol("the API server that is asked");
-type EntranceRequest = IncomingMessage & { [ASKED]?: ServerContext };
+const SERVER_CONTEXT = Symbol("the API server that is asked");
+type RequestWithContext = IncomingMessage & { [SERVER_CONTEXT]?: ServerContext };
 
 /** The routes have no data of a cluster: each request names its server. */
 let routes: FastifyInstance | undefined;
 
 /** An API server for connections that other code accepts, and passes with `server.emit("connection", socket)`. */
-export async function createGuest(options: AppOptions): Promise<{ readonly server: Server; closeStreams(): void }> {
-  routes ??= createRoutes((request) => (request as EntranceRequest)[ASKED] as ServerContext, { http: WIRE });
+export async function createAttachedServer(options: AppOptions): Promise<{ readonly server: Server; closeStreams(): void }> {
+  routes ??= createRoutes((request) => (request as RequestWithContext)[SERVER_CONTEXT] as ServerContext, { http: HTTP_SERVER_OPTIONS });
   await routes.ready();
   const { routing } = routes;
-  const site = siteOf(options);
-  const ask: RequestListener = (request, response) => {
-    (request as EntranceRequest)[ASKED] = site;
+  const serverContext = createServerContext(options);
+  const onRequest: RequestListener = (request, response) => {
+    (request as RequestWithContext)[SERVER_CONTEXT] = serverContext;
     routing(request, response);
   };
-  const server = createServer(WIRE, ask);
+  const server = createServer(HTTP_SERVER_OPTIONS, onRequest);
   server.keepAliveTimeout = KEEP_ALIVE_MS;
   server.requestTimeout = 0;
-  server.on("clientError", refuseBytes);
-  prepareConnections(server, "connection");
-  routeUpgrades(server, ask);
-  return { server, closeStreams: site.closeStreams };
+  server.on("clientError", handleClientError);
+  configureConnections(server, "connection");
+  routeUpgrades(server, onRequest);
+  return { server, closeStreams: serverContext.closeStreams };
 }

@@ -2,29 +2,29 @@
 import type { Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Kind } from "../../kinds/kind.js";
-import { attributesOf } from "../auth/attributes.js";
+import { getAuthorizerAttributes } from "../auth/attributes.js";
 import type { ResourceAttributes } from "../auth/authorizer.js";
-import { delayOf, type ErrorFault } from "../faults/options.js";
-import { refusalOf } from "../faults/refusal.js";
-import { type ChosenHit, describeHit, FAULT_ANNOTATION, type Hittable, type OpenWatch, type RequestFaults } from "../faults/requests.js";
-import { stoppedAt } from "../faults/stale.js";
+import { parseDelay, type ErrorFault } from "../faults/options.js";
+import { createFaultError } from "../faults/refusal.js";
+import { type ChosenHit, describeHit, FAULT_ANNOTATION, type FaultTarget, type OpenWatch, type RequestFaults } from "../faults/requests.js";
+import { createStaleStore } from "../faults/stale.js";
 import type { RequestContext } from "../pipeline/types.js";
 import { auditObject } from "./audited.js";
 import { decodeBody } from "./body.js";
 import type { DispatchServices, ResourceRequest } from "./handlers/call.js";
-import { flag, type ListQuery } from "./query.js";
-import type { HoldableOutput } from "./watchoutput.js";
+import { booleanParameter, type ListQuery } from "./query.js";
+import type { PausableOutput } from "./watchoutput.js";
 import type { StreamClock } from "./watchstream.js";
 
 /** Serves a request on a resource, unless and until a fault hits it. Throws ApiErrors. */
-export async function serveFaulty(
+export async function serveWithFaults(
   faults: RequestFaults,
   server: DispatchServices,
-  asked: ResourceRequest,
+  resourceRequest: ResourceRequest,
   serve: (server: DispatchServices) => Promise<void>,
 ): Promise<void> {
-  const { path, request, reply } = asked;
-  const described = describeForFaults(asked);
+  const { path, request, reply } = resourceRequest;
+  const described = getFaultTarget(resourceRequest);
   const kind = described.verb === "create" && described.name === "" ? server.services.kinds.find(path.group, path.version, path.resource) : undefined;
   const about = kind ? { ...described, name: await readName(request, kind) } : described;
   const chosen = faults.choose(about);
@@ -32,21 +32,21 @@ export async function serveFaulty(
   const { fault, revision } = chosen.effect;
   if (fault.watch !== undefined) return serve({ ...server, hit: chosen });
   if (fault.stale !== undefined) {
-    note(request, chosen);
-    const store = stoppedAt(server.services.store, revision);
+    annotateFault(request, chosen);
+    const store = createStaleStore(server.services.store, revision);
     return serve({ ...server, services: { ...server.services, store }, hit: chosen, resume: store.resume });
   }
-  const answer = fault.committed ? await answerOf(reply, () => serve(server), chosen) : undefined;
+  const answer = fault.committed ? await bufferResponse(reply, () => serve(server), chosen) : undefined;
   // it has become a stream
   if (fault.committed && !answer) return;
-  note(request, chosen);
+  annotateFault(request, chosen);
   if (fault.delay !== undefined) {
     const { delay } = fault;
-    const wait = (): Promise<boolean> => pause(server.clock, delayOf(delay), reply);
+    const wait = (): Promise<boolean> => pause(server.clock, parseDelay(delay), reply);
     const { outside } = server.services;
     if (!(await (outside ? outside(wait) : wait()))) return void reply.hijack();
   }
-  if (fault.error !== undefined) return refuse(fault, about, reply);
+  if (fault.error !== undefined) return sendFaultError(fault, about, reply);
   if (fault.reset) {
     reply.hijack();
     return resetConnection(request.raw.socket);
@@ -54,7 +54,7 @@ export async function serveFaulty(
   return answer ? answer.send() : serve(server);
 }
 
-const READING: RequestContext = {
+const DECODE_ONLY_CONTEXT: RequestContext = {
   user: { name: "", groups: [] },
   userAgent: "",
   fieldManager: "",
@@ -66,7 +66,7 @@ const READING: RequestContext = {
 /** The name in the body of a create. The audit log is told of the object here, because the request may get no further. */
 async function readName(request: FastifyRequest, kind: Kind): Promise<string> {
   try {
-    return auditObject(request, kind, await decodeBody(request, kind.schema, kind, READING)).metadata.name ?? "";
+    return auditObject(request, kind, await decodeBody(request, kind.schema, kind, DECODE_ONLY_CONTEXT)).metadata.name ?? "";
   } catch {
     // what is wrong with it is said when it is served
     return "";
@@ -74,10 +74,10 @@ async function readName(request: FastifyRequest, kind: Kind): Promise<string> {
 }
 
 /** Describes a request by what faults are chosen by. */
-export function describeForFaults({ user, path, query, request }: ResourceRequest): Hittable {
-  const attributes = attributesOf(user, request.method, "", { type: "resource", path }, query) as ResourceAttributes;
+export function getFaultTarget({ user, path, query, request }: ResourceRequest): FaultTarget {
+  const attributes = getAuthorizerAttributes(user, request.method, "", { type: "resource", path }, query) as ResourceAttributes;
   // Source: the semantics of resourceVersion for get, list and watch; who wants the initial events of no version wants those of now
-  const cached = Boolean(query.get("resourceVersion")) || (attributes.verb === "watch" && flag(query, "sendInitialEvents") !== true);
+  const cached = Boolean(query.get("resourceVersion")) || (attributes.verb === "watch" && booleanParameter(query, "sendInitialEvents") !== true);
   return { ...attributes, version: path.version, user: user.name, cached };
 }
 
@@ -86,11 +86,11 @@ export const isSilentFromStart = (hit: ChosenHit | undefined, { resourceVersion,
   hit?.effect.fault.watch === "silent" && !sendInitialEvents && !["", "0"].includes(resourceVersion);
 
 /** Follows a watch that has begun, so that faults can hit it from now on. Returns how to say that it has ended. */
-export function followWatch(
+export function registerWatch(
   { faults, hit, resume }: Pick<DispatchServices, "faults" | "hit" | "resume">,
   request: FastifyRequest,
-  about: () => Hittable,
-  output: HoldableOutput,
+  about: () => FaultTarget,
+  output: PausableOutput,
   gone: () => void,
 ): () => void {
   let silent: string | undefined;
@@ -99,7 +99,7 @@ export function followWatch(
       return about();
     },
     hit(chosen) {
-      note(request, chosen);
+      annotateFault(request, chosen);
       const { watch: how, stale } = chosen.effect.fault;
       if (stale !== undefined) {
         silent = chosen.id;
@@ -129,14 +129,14 @@ export function followWatch(
 }
 
 /** Writes the fault into the audit log. */
-export const note = (request: FastifyRequest, chosen: ChosenHit): void => request.audit?.annotate(FAULT_ANNOTATION, describeHit(chosen));
+export const annotateFault = (request: FastifyRequest, chosen: ChosenHit): void => request.audit?.annotate(FAULT_ANNOTATION, describeHit(chosen));
 
-interface HeldAnswer {
+interface BufferedResponse {
   send(): void;
 }
 
 /** Lets a request be served, and keeps its answer back. What was refused anyway is no matter of the fault. */
-async function answerOf(reply: FastifyReply, serve: () => Promise<void>, chosen: ChosenHit): Promise<HeldAnswer | undefined> {
+async function bufferResponse(reply: FastifyReply, serve: () => Promise<void>, chosen: ChosenHit): Promise<BufferedResponse | undefined> {
   const { send } = reply;
   const headers = new Set(Object.keys(reply.getHeaders()));
   let body: { readonly payload: unknown } | undefined;
@@ -183,8 +183,8 @@ async function pause(clock: StreamClock, ms: number, { raw }: FastifyReply): Pro
   });
 }
 
-function refuse(fault: ErrorFault, about: Hittable, reply: FastifyReply): void {
-  const refusal = refusalOf(fault, about);
+function sendFaultError(fault: ErrorFault, about: FaultTarget, reply: FastifyReply): void {
+  const refusal = createFaultError(fault, about);
   if (refusal instanceof Error) throw refusal;
   const { code, text, headers } = refusal;
   reply

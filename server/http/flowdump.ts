@@ -25,13 +25,13 @@ const seatSeconds = (ms: number): string => `${(ms / 1000).toFixed(8)}ss`;
 /** Upstream's estimate for a request: one seat for three milliseconds. */
 const WORK_MS = 3;
 
-function ofLevel(level: PriorityLevel, isKnown: boolean): DumpRow {
+function priorityLevelRow(level: PriorityLevel, isKnown: boolean): DumpRow {
   const { held, waiting, passed, refused, cancelled } = level.counts;
   const active = level.queues.filter((queue) => queue.waiting.length > 0).length;
   return [level.name, active, level.isIdle, !isKnown, waiting, held, Math.max(0, passed - refused), refused, 0, cancelled];
 }
 
-const ofQueues = ({ name, queues }: PriorityLevel): DumpRow[] =>
+const queueRows = ({ name, queues }: PriorityLevel): DumpRow[] =>
   queues.map(({ waiting: { length }, seated, next }, at) => [
     name,
     at,
@@ -46,7 +46,7 @@ const ofQueues = ({ name, queues }: PriorityLevel): DumpRow[] =>
 
 const time = (ms: number): string => new Date(ms).toISOString().replace(/\.?0*Z$/, "Z");
 
-function ofRequests({ name, queues, seated }: PriorityLevel, isLong: boolean): DumpRow[] {
+function requestRows({ name, queues, seated }: PriorityLevel, isLong: boolean): DumpRow[] {
   const row = (queue: number, at: number, { flow, since }: FlowRequest, began: string): DumpRow => [
     name,
     flow.schema,
@@ -67,13 +67,13 @@ function ofRequests({ name, queues, seated }: PriorityLevel, isLong: boolean): D
   ];
 }
 
-export async function dumpFlows(flows: FlowControl, { parts, query, reply }: NonResourceRequest): Promise<void> {
+export async function serveFlowControlDump(flows: FlowControl, { parts, query, reply }: NonResourceRequest): Promise<void> {
   const isLong = Boolean(query.get("includeRequestDetails"));
   const levels = flows.all;
   const rows: Readonly<Record<string, () => [string, DumpRow[]]>> = {
-    dump_priority_levels: () => [LEVELS, levels.map((level) => ofLevel(level, flows.isKnown(level)))],
-    dump_queues: () => [QUEUES, levels.flatMap(ofQueues)],
-    dump_requests: () => [isLong ? `${REQUESTS} ${DETAILS}` : REQUESTS, levels.flatMap((level) => ofRequests(level, isLong))],
+    dump_priority_levels: () => [LEVELS, levels.map((level) => priorityLevelRow(level, flows.isKnown(level)))],
+    dump_queues: () => [QUEUES, levels.flatMap(queueRows)],
+    dump_requests: () => [isLong ? `${REQUESTS} ${DETAILS}` : REQUESTS, levels.flatMap((level) => requestRows(level, isLong))],
   };
   const wanted = parts.length === 3 ? rows[parts[2] as string] : undefined;
   if (!wanted) return plainNotFound(reply);

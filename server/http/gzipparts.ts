@@ -14,7 +14,7 @@ export interface GzipPart {
 }
 
 /** Compresses at level 1 in Node's pool of threads. */
-export const packedPart = (bytes: Buffer): Promise<GzipPart> =>
+export const compressPart = (bytes: Buffer): Promise<GzipPart> =>
   new Promise((resolve, reject) =>
     zlib.deflateRaw(bytes, { level: 1, finishFlush: zlib.constants.Z_SYNC_FLUSH, chunkSize: Math.max(16 * 1024, bytes.length >> 2) }, (error, packed) =>
       error ? reject(error) : resolve({ packed, crc: crc32(bytes), length: bytes.length }),
@@ -35,11 +35,11 @@ export function storedPart(bytes: Buffer, last = false): GzipPart {
 const HEADER = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 255]);
 
 /** The stream of these parts; the last of them must be `storedPart(…, true)`. */
-export function gzipOf(parts: readonly GzipPart[]): Buffer {
+export function joinGzipParts(parts: readonly GzipPart[]): Buffer {
   let crc = 0;
   let length = 0;
   for (const part of parts) {
-    crc = combine(crc, part.crc, part.length);
+    crc = combineCrc32(crc, part.crc, part.length);
     length += part.length;
   }
   const trailer = Buffer.allocUnsafe(8);
@@ -74,18 +74,18 @@ const POWERS: number[] = [];
 }
 
 /** The CRC of two joined texts, from their own CRCs. Source: the algebra of zlib's crc32_combine. */
-function combine(first: number, second: number, secondLength: number): number {
+function combineCrc32(first: number, second: number, secondLength: number): number {
   let shifted = first;
   for (let k = 0, rest = secondLength; rest > 0; k++, rest = Math.floor(rest / 2)) if (rest & 1) shifted = multiply(POWERS[k] as number, shifted);
   return (shifted ^ second) >>> 0;
 }
 
 /** Node has this function since 20.15; older versions compute it here, byte by byte. */
-const crc32: (bytes: Buffer) => number = (zlib as { crc32?: (bytes: Buffer) => number }).crc32 ?? byBytes;
+const crc32: (bytes: Buffer) => number = (zlib as { crc32?: (bytes: Buffer) => number }).crc32 ?? crc32Fallback;
 
 let table: Uint32Array | undefined;
 
-function byBytes(bytes: Buffer): number {
+function crc32Fallback(bytes: Buffer): number {
   table ??= Uint32Array.from({ length: 256 }, (_, n) => {
     let value = n;
     for (let k = 0; k < 8; k++) value = value & 1 ? (value >>> 1) ^ POLYNOMIAL : value >>> 1;

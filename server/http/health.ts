@@ -1,7 +1,7 @@
 /** `/healthz`, `/livez`, `/readyz`, a path for each of their checks, and `/metrics/slis`, which counts them. Source: apiserver pkg/server/healthz. */
 import { quote } from "../../apimachinery/field.js";
 import { goFloat } from "../codec/yamlscalar.js";
-import { answerPlainly, plainNotFound } from "./plain.js";
+import { sendPlainText, plainNotFound } from "./plain.js";
 import type { NonResourceRequest } from "./nonresource.js";
 
 /** The hooks that must finish before a server is ready, in upstream's order. */
@@ -25,7 +25,7 @@ const CHECKS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Hooks for the objects that a cluster creates at its start; until then these checks fail. */
-const AT_START = new Set(
+const BOOTSTRAP_HOOKS = new Set(
   ["rbac/bootstrap-roles", "scheduling/bootstrap-system-priority-classes", "bootstrap-controller"].map((name) => `poststarthook/${name}`),
 );
 
@@ -42,7 +42,7 @@ export class ServerHealth {
     private readonly started: number,
   ) {}
 
-  private passes = (name: string): boolean => this.ready() || !AT_START.has(name);
+  private passes = (name: string): boolean => this.ready() || !BOOTSTRAP_HOOKS.has(name);
 
   /** `type` is the path's first part. */
   async answer(type: string, call: NonResourceRequest): Promise<void> {
@@ -50,7 +50,7 @@ export class ServerHealth {
     const names = CHECKS[type] as readonly string[];
     if (call.parts.length === 1) return this.all(type, names, call);
     if (!names.includes(name)) return plainNotFound(call.reply);
-    if (!this.passes(name)) return answerPlainly(call.reply, 500, "internal server error: not finished");
+    if (!this.passes(name)) return sendPlainText(call.reply, 500, "internal server error: not finished");
     call.reply.header("content-type", "text/plain; charset=utf-8").send("ok");
   }
 

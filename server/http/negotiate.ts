@@ -1,4 +1,4 @@
-import { type ApiError, custom, notAcceptable } from "../errors.js";
+import { type ApiError, customError, notAcceptable } from "../errors.js";
 import { type AcceptClause, parseAccept, routeAccepts } from "./accept.js";
 
 /** Media types an answer can have. */
@@ -7,7 +7,7 @@ export type MediaType = "application/json" | "application/yaml" | "application/v
 /** The form that the client requests instead of the object itself. */
 type Transform = "Table" | "PartialObjectMetadata" | "PartialObjectMetadataList";
 
-export interface Accepted {
+export interface NegotiatedMediaType {
   readonly mediaType: MediaType;
   readonly as?: Transform;
   /** `v` of the transform: v1 or v1beta1. */
@@ -22,7 +22,7 @@ const MEDIA: readonly MediaType[] = ["application/json", "application/yaml", "ap
 const TRANSFORMS: ReadonlySet<string> = new Set(["Table", "PartialObjectMetadata", "PartialObjectMetadataList"]);
 
 /** The abilities of an endpoint. */
-interface Restrictions {
+interface EndpointRestrictions {
   /** Whether it can answer with a watch. */
   readonly watchable?: boolean;
   /** false where an answer cannot be a Table or partial metadata: errors and discovery. */
@@ -37,30 +37,30 @@ interface Restrictions {
   readonly protobuf?: boolean;
 }
 
-/** What was accepted, by header and then by `variantOf`. */
-const cache = new Map<string, Accepted[]>();
+/** What was accepted, by header and then by `restrictionsKey`. */
+const cache = new Map<string, NegotiatedMediaType[]>();
 const MOST_HEADERS = 256;
 
-const variantOf = ({ transforms = true, protobuf = true, tables = true, routed = true, watchable = false, plain = false }: Restrictions): number =>
+const restrictionsKey = ({ transforms = true, protobuf = true, tables = true, routed = true, watchable = false, plain = false }: EndpointRestrictions): number =>
   +transforms + 2 * +protobuf + 4 * +tables + 8 * +routed + 16 * +watchable + 32 * +plain;
 
 const STREAMS = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
 
 /** The router's error when no handler of the path has the requested types. Source: go-restful RouterJSR311.detectRoute. */
-export const notRouted = (produces: readonly string[]): ApiError =>
-  custom(406, "NotAcceptable", `406: Not Acceptable\n\nAvailable representations: ${produces.join(", ")}`, {});
+export const routeNotAcceptable = (produces: readonly string[]): ApiError =>
+  customError(406, "NotAcceptable", `406: Not Acceptable\n\nAvailable representations: ${produces.join(", ")}`, {});
 
 /**
  * Negotiates the form of an answer. Throws a 406 when nothing matches: with the router's text when no clause names a type of the path, with the negotiator's
  * text when only the parameters do not match. Source: negotiation.NegotiateMediaTypeOptions.
  */
-export function negotiate(header: string | undefined, options: Restrictions = {}): Accepted {
+export function negotiate(header: string | undefined, options: EndpointRestrictions = {}): NegotiatedMediaType {
   if (!header) return { mediaType: "application/json" };
   const known = cache.get(header) ?? [];
-  const variant = variantOf(options);
+  const variant = restrictionsKey(options);
   if (known[variant]) return known[variant];
   const produces = options.watchable ? [...MEDIA, ...STREAMS] : options.plain ? ["text/plain", ...MEDIA] : MEDIA;
-  if (options.routed !== false && !routeAccepts(header, produces)) throw notRouted(produces);
+  if (options.routed !== false && !routeAccepts(header, produces)) throw routeNotAcceptable(produces);
   const accepted = find(header, options);
   if (!accepted) throw notAcceptable(MEDIA);
   known[variant] = accepted;
@@ -78,7 +78,7 @@ function matchAny({ type, subtype }: AcceptClause): readonly MediaType[] {
 }
 
 /** Source: negotiation.acceptMediaTypeOptions, RequestScope.AllowsMediaTypeTransform: a Table is JSON or YAML. */
-function find(header: string, { transforms = true, protobuf = true, tables = true }: Restrictions): Accepted | undefined {
+function find(header: string, { transforms = true, protobuf = true, tables = true }: EndpointRestrictions): NegotiatedMediaType | undefined {
   for (const clause of parseAccept(header)) {
     for (const mediaType of matchAny(clause)) {
       const { as, g, v, stream, sv } = clause.params;
@@ -101,7 +101,7 @@ function find(header: string, { transforms = true, protobuf = true, tables = tru
  * The form of the aggregated discovery document that a client prefers; undefined when it prefers the plain document or an unknown form. v2beta1 no longer
  * exists (AggregatedDiscoveryRemoveBetaType). Source: apiserver pkg/endpoints/discovery/aggregated WrappedHandler.
  */
-export function negotiateAggregated(header: string | undefined): Accepted | undefined {
+export function negotiateAggregated(header: string | undefined): NegotiatedMediaType | undefined {
   if (!header?.includes("APIGroupDiscoveryList")) return undefined;
   for (const clause of parseAccept(header)) {
     const [mediaType] = matchAny(clause);

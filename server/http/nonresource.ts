@@ -5,24 +5,24 @@ import type { KindCatalogue } from "../../kinds/catalogue.js";
 import { goJson } from "../../apimachinery/gojson.js";
 import type { ApiGroup } from "../../kinds/groups.js";
 import { lacks } from "../../kinds/releases/index.js";
-import type { Aggregator, Discovered } from "../aggregation/index.js";
+import type { Aggregator, DiscoveredVersion } from "../aggregation/index.js";
 import type { OpenIdDocuments } from "../auth/serviceaccounts/discovery.js";
-import type { ServerCounts } from "../counts/index.js";
+import type { ServerMetrics } from "../counts/index.js";
 import { methodNotSupported, unknownResource } from "../errors.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import type { Services, UserInfo } from "../pipeline/types.js";
 import { routeAccepts } from "./accept.js";
 import { registeredGroups } from "./aggregator.js";
 import { plainNotFound } from "./plain.js";
-import { type ControlRoutes, control } from "./control.js";
+import { type ControlRoutes, serveControl } from "./control.js";
 import { aggregateDiscovery, apiGroup, apiGroupList, apiVersions, resourceList } from "./discovery.js";
-import { dumpFlows } from "./flowdump.js";
+import { serveFlowControlDump } from "./flowdump.js";
 import { ServerHealth, healthPaths } from "./health.js";
-import { type Accepted, negotiate, negotiateAggregated, notRouted } from "./negotiate.js";
+import { type NegotiatedMediaType, negotiate, negotiateAggregated, routeNotAcceptable } from "./negotiate.js";
 import { openApiHandler } from "./openapi.js";
 import { pprofHandler, type ProfileRecorder } from "./pprof/index.js";
 import { sendRawJson, sendValue } from "./respond.js";
-import { versionOf } from "./version.js";
+import { versionInfo } from "./version.js";
 import { ZPages } from "./zpages.js";
 
 export interface NonResourceRequest {
@@ -37,7 +37,7 @@ export interface NonResourceRequest {
 }
 
 /** Serves all paths outside of the resources: `/`, `/version`, health, discovery, OpenAPI. Answers unknown ones with a 404. */
-export type NonResource = (request: NonResourceRequest) => Promise<void>;
+export type NonResourceHandler = (request: NonResourceRequest) => Promise<void>;
 
 const JSON_ONLY = ["application/json"];
 const KEY_SET = ["application/jwk-set+json"];
@@ -63,11 +63,11 @@ export interface NonResourceOptions {
   readonly control?: ControlRoutes;
   /** Further metrics of this process as Prometheus' text, which /metrics adds to the server's own. */
   readonly metrics?: () => string;
-  readonly counts: ServerCounts;
+  readonly counts: ServerMetrics;
 }
 
 /** The handler of one server. */
-export function nonResourceHandler(options: NonResourceOptions): NonResource {
+export function nonResourceHandler(options: NonResourceOptions): NonResourceHandler {
   const { services } = options;
   const { release } = services.kinds;
   const started = services.now();
@@ -79,7 +79,7 @@ export function nonResourceHandler(options: NonResourceOptions): NonResource {
     started,
     goVersion: release.goVersion,
     version: release.gitVersion.slice(1),
-    paths: () => pathsOf(options),
+    paths: () => listRootPaths(options),
     flags: options.flags ?? (() => ({})),
   });
   return async (call) => {
@@ -98,8 +98,8 @@ export function nonResourceHandler(options: NonResourceOptions): NonResource {
       case "version":
         if (parts.length > 1) throw unknownResource();
         if (request.method !== "GET") throw methodNotSupported();
-        if (!routeAccepts(request.headers.accept, JSON_ONLY)) throw notRouted(JSON_ONLY);
-        return sendRawJson(reply, versionOf(release));
+        if (!routeAccepts(request.headers.accept, JSON_ONLY)) throw routeNotAcceptable(JSON_ONLY);
+        return sendRawJson(reply, versionInfo(release));
       case "metrics":
         if (parts.length === 2 && second === "slis") return health.metrics(call);
         if (parts.length > 1) return plainNotFound(reply);
@@ -108,9 +108,9 @@ export function nonResourceHandler(options: NonResourceOptions): NonResource {
           .send(options.counts.text(options.flows) + (options.metrics?.() ?? ""));
         return;
       case "debug":
-        return second === "api_priority_and_fairness" ? dumpFlows(options.flows, call) : pprof(call);
+        return second === "api_priority_and_fairness" ? serveFlowControlDump(options.flows, call) : pprof(call);
       case "mockube":
-        return options.control ? control(options.control, call) : plainNotFound(reply);
+        return options.control ? serveControl(options.control, call) : plainNotFound(reply);
       case "openapi":
         return openapi(call);
       case ".well-known":
@@ -120,10 +120,10 @@ export function nonResourceHandler(options: NonResourceOptions): NonResource {
       case "":
       case "index.html":
         if (parts.length > 1) return plainNotFound(reply);
-        return sendRawJson(reply, { paths: pathsOf(options) });
+        return sendRawJson(reply, { paths: listRootPaths(options) });
       case "api":
       case "apis":
-        return discovery(options, call, head, second, third);
+        return serveDiscovery(options, call, head, second, third);
       default:
         return plainNotFound(reply);
     }
@@ -134,12 +134,12 @@ export function nonResourceHandler(options: NonResourceOptions): NonResource {
 async function openId({ parts, request, reply }: NonResourceRequest, path: string, document: string | undefined, types: readonly string[]): Promise<void> {
   if (document === undefined || parts.slice(1).join("/") !== path) return plainNotFound(reply);
   if (request.method !== "GET") throw methodNotSupported();
-  if (!routeAccepts(request.headers.accept, types)) throw notRouted(types);
+  if (!routeAccepts(request.headers.accept, types)) throw routeNotAcceptable(types);
   // as bytes, because Fastify adds a charset to strings
   reply.header("content-type", types[0]).header("cache-control", "public, max-age=3600").send(Buffer.from(document));
 }
 
-async function discovery(
+async function serveDiscovery(
   options: NonResourceOptions,
   call: NonResourceRequest,
   head: "api" | "apis",
@@ -157,7 +157,7 @@ async function discovery(
     if (wanted) {
       const groups = head === "api" ? kinds.groups : registeredGroups(kinds, store, "aggregated");
       const picked = groups.filter((g) => (head === "api") === (g.name === ""));
-      const remote = await discoveredOf(options.aggregator, kinds, picked);
+      const remote = await discoverAggregated(options.aggregator, kinds, picked);
       return sendAggregated(call, aggregateDiscovery(picked, kinds.all, remote), wanted);
     }
     const accepted = negotiate(accept, { transforms: false, routed });
@@ -182,8 +182,8 @@ async function discovery(
 }
 
 /** The resources of aggregated APIs in these groups, by `GROUP/VERSION`. */
-async function discoveredOf(aggregator: Aggregator, kinds: KindCatalogue, groups: readonly ApiGroup[]): Promise<ReadonlyMap<string, Discovered>> {
-  const found = new Map<string, Discovered>();
+async function discoverAggregated(aggregator: Aggregator, kinds: KindCatalogue, groups: readonly ApiGroup[]): Promise<ReadonlyMap<string, DiscoveredVersion>> {
+  const found = new Map<string, DiscoveredVersion>();
   const others = groups.flatMap(({ name, versions }) => versions.filter((version) => !kinds.hasVersion(name, version)).map((version) => ({ name, version })));
   await Promise.all(
     others.map(async ({ name, version }) => {
@@ -197,7 +197,7 @@ async function discoveredOf(aggregator: Aggregator, kinds: KindCatalogue, groups
 /**
  * The ETag is the hash of the JSON that Go would write, for every form of the answer. Source: apiserver pkg/endpoints/discovery/aggregated ServeHTTPWithETag.
  */
-async function sendAggregated({ request, reply }: NonResourceRequest, document: ReturnType<typeof aggregateDiscovery>, accepted: Accepted): Promise<void> {
+async function sendAggregated({ request, reply }: NonResourceRequest, document: ReturnType<typeof aggregateDiscovery>, accepted: NegotiatedMediaType): Promise<void> {
   const { metadata, items } = document;
   const etag = `"${createHash("sha512").update(goJson({ metadata, items })).digest("hex").toUpperCase()}"`;
   reply.header("etag", etag).header("vary", "Accept").header("cache-control", "public");
@@ -208,7 +208,7 @@ async function sendAggregated({ request, reply }: NonResourceRequest, document: 
   return sendValue(reply, document, accepted);
 }
 
-function pathsOf(options: NonResourceOptions): string[] {
+function listRootPaths(options: NonResourceOptions): string[] {
   const paths = ["/api", "/api/v1", "/apis", "/apis/"];
   for (const group of options.services.kinds.groups)
     if (group.name) paths.push(`/apis/${group.name}`, ...group.versions.map((v) => `/apis/${group.name}/${v}`));

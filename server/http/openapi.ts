@@ -1,30 +1,30 @@
 import { setImmediate } from "node:timers/promises";
 import type { KindCatalogue } from "../../kinds/catalogue.js";
 import type { Kind } from "../../kinds/kind.js";
-import type { Aggregator, Described } from "../aggregation/index.js";
+import type { Aggregator, AggregatedOpenApi } from "../aggregation/index.js";
 import { plainNotFound } from "./plain.js";
-import type { NonResource } from "./nonresource.js";
-import type { Documents } from "./openapi/documents.js";
-import type { Rendered } from "./openapi/rendered.js";
+import type { NonResourceHandler } from "./nonresource.js";
+import type { OpenApiDocuments } from "./openapi/documents.js";
+import type { RenderedDocument } from "./openapi/rendered.js";
 
 /** The v2 document, including aggregated APIs. */
 interface MergedOpenApi {
-  readonly own: Rendered;
-  readonly others: readonly Described[];
-  readonly document: Promise<Rendered>;
+  readonly own: RenderedDocument;
+  readonly others: readonly AggregatedOpenApi[];
+  readonly document: Promise<RenderedDocument>;
 }
 
 /** Documents by their kinds. Clusters with the same kinds, such as forks, share them. */
-const documentsByKinds = new WeakMap<readonly Kind[], Documents>();
+const documentsByKinds = new WeakMap<readonly Kind[], OpenApiDocuments>();
 
 /**
  * Serves /openapi/v2 and /openapi/v3. The documents are made from the kinds at the first request that needs them; until then none of this code is loaded. After
  * a change of the catalogue, only the documents of changed kinds are made again. Documents of aggregated APIs are added.
  */
-export function openApiHandler(kinds: KindCatalogue, aggregator?: Pick<Aggregator, "described" | "serve">): NonResource {
-  let known: { readonly kinds: readonly Kind[]; readonly documents: Documents } | undefined;
+export function openApiHandler(kinds: KindCatalogue, aggregator?: Pick<Aggregator, "described" | "serve">): NonResourceHandler {
+  let known: { readonly kinds: readonly Kind[]; readonly documents: OpenApiDocuments } | undefined;
   let merged: MergedOpenApi | undefined;
-  const withOthers = (own: Rendered, others: readonly Described[]): Promise<Rendered> => {
+  const withOthers = (own: RenderedDocument, others: readonly AggregatedOpenApi[]): Promise<RenderedDocument> => {
     if (others.length === 0) return Promise.resolve(own);
     const isSame = merged?.own === own && merged.others.length === others.length && others.every((one, i) => merged?.others[i] === one);
     if (!merged || !isSame) merged = { own, others, document: merge(own, others) };
@@ -34,7 +34,7 @@ export function openApiHandler(kinds: KindCatalogue, aggregator?: Pick<Aggregato
     const [, version] = call.parts;
     const { pathname, reply } = call;
     if (version === "v2" ? pathname !== "/openapi/v2" : version !== "v3") return plainNotFound(reply);
-    const [{ documentsOf }, { serveIndex, serveV2, serveV3 }] = await Promise.all([import("./openapi/documents.js"), import("./openapi/serve.js")]);
+    const [{ createOpenApiDocuments: documentsOf }, { serveIndex, serveV2, serveV3 }] = await Promise.all([import("./openapi/documents.js"), import("./openapi/serve.js")]);
     const others = await Promise.all(aggregator?.described() ?? []);
     if (known?.kinds !== kinds.all) {
       const documents = documentsByKinds.get(kinds.all) ?? documentsOf(kinds.all, { before: known?.documents, release: kinds.release });
@@ -51,7 +51,7 @@ export function openApiHandler(kinds: KindCatalogue, aggregator?: Pick<Aggregato
   };
 }
 
-async function merge(own: Rendered, others: readonly Described[]): Promise<Rendered> {
+async function merge(own: RenderedDocument, others: readonly AggregatedOpenApi[]): Promise<RenderedDocument> {
   const [{ mergeDocuments }, { renderV2 }] = await Promise.all([import("./openapi/merge.js"), import("./openapi/documents.js")]);
   let document = JSON.parse(own.json.toString()) as Record<string, unknown>;
   for (const { group, version, v2 } of others) {

@@ -6,8 +6,8 @@
 import { Readable } from "node:stream";
 import type { KeyValue } from "../../storage/store.js";
 import type { ListFrame } from "../codec/encode.js";
-import { gzipOf, type GzipPart, packedPart, storedPart } from "./gzipparts.js";
-import { forEachInShares } from "../laterturn.js";
+import { joinGzipParts, type GzipPart, compressPart, storedPart } from "./gzipparts.js";
+import { forEachYielding } from "../laterturn.js";
 
 /** The parts of a list before they are joined. */
 export interface ListParts extends ListFrame {
@@ -19,23 +19,23 @@ export interface ListParts extends ListFrame {
 }
 
 /** The items' bytes with the separators. */
-const itemsOf = ({ separator, item }: ListParts, entries: readonly KeyValue[]): Buffer[] =>
+const encodeItems = ({ separator, item }: ListParts, entries: readonly KeyValue[]): Buffer[] =>
   separator.length === 0 ? entries.map(item) : entries.flatMap((entry, i) => (i > 0 ? [separator, item(entry)] : [item(entry)]));
 
 /** The whole list, uncompressed. */
-export const joinList = (list: ListParts): Buffer => Buffer.concat([list.head, ...itemsOf(list, list.entries), list.tail]);
+export const joinList = (list: ListParts): Buffer => Buffer.concat([list.head, ...encodeItems(list, list.entries), list.tail]);
 
 /** Each piece waits for a turn of the event loop, and these are long in a busy cluster. */
-const PIECE_BYTES = 512 * 1024;
+const CHUNK_BYTES = 512 * 1024;
 
 /** The same as a stream, for long lists: while a slow client reads, no copy of the list is kept. */
-export const streamList = (list: ListParts): Readable => Readable.from(piecesOf(list));
+export const streamList = (list: ListParts): Readable => Readable.from(listChunks(list));
 
-function* piecesOf({ head, separator, tail, entries, item }: ListParts): Iterable<Buffer> {
+function* listChunks({ head, separator, tail, entries, item }: ListParts): Iterable<Buffer> {
   const parts = [head];
   let length = 0;
   for (const [i, entry] of entries.entries()) {
-    if (length >= PIECE_BYTES) {
+    if (length >= CHUNK_BYTES) {
       length = 0;
       yield Buffer.concat(parts.splice(0));
     }
@@ -48,7 +48,7 @@ function* piecesOf({ head, separator, tail, entries, item }: ListParts): Iterabl
 }
 
 /** Whether the list is longer than this; it stops counting as soon as it knows. */
-export function isLonger(list: ListParts, bytes: number): boolean {
+export function exceedsSize(list: ListParts, bytes: number): boolean {
   let length = list.head.length + list.tail.length;
   for (const entry of list.entries) {
     length += list.item(entry).length + list.separator.length;
@@ -57,13 +57,13 @@ export function isLonger(list: ListParts, bytes: number): boolean {
   return false;
 }
 
-interface PackedEntries {
+interface CompressedEntries {
   readonly entries: readonly KeyValue[];
   readonly part: Promise<GzipPart>;
 }
 
 /** By the first entry of a group. */
-const groups = new WeakMap<KeyValue, Map<string, PackedEntries>>();
+const groups = new WeakMap<KeyValue, Map<string, CompressedEntries>>();
 
 /** A group ends at a key whose hash has this many zeros at its end, so that an added or removed item changes no other group; or when the group is long. */
 const MASK = 63;
@@ -79,10 +79,10 @@ function endsGroup({ key }: KeyValue): boolean {
 }
 
 /** The list as one gzip stream. */
-export async function packList(list: ListParts): Promise<Buffer> {
+export async function compressList(list: ListParts): Promise<Buffer> {
   const pending: Promise<GzipPart>[] = [];
   const { entries } = list;
-  await forEachInShares(groupsOf(entries), (group) => void pending.push(groupOf(list, group)));
+  await forEachYielding(splitIntoGroups(entries), (group) => void pending.push(compressGroup(list, group)));
   const separator = storedPart(list.separator);
   const parts: GzipPart[] = [storedPart(list.head)];
   for (const [i, part] of (await Promise.all(pending)).entries()) {
@@ -90,10 +90,10 @@ export async function packList(list: ListParts): Promise<Buffer> {
     parts.push(part);
   }
   parts.push(storedPart(list.tail, true));
-  return gzipOf(parts);
+  return joinGzipParts(parts);
 }
 
-function* groupsOf(entries: readonly KeyValue[]): Iterable<readonly KeyValue[]> {
+function* splitIntoGroups(entries: readonly KeyValue[]): Iterable<readonly KeyValue[]> {
   for (let start = 0; start < entries.length; ) {
     let end = start + 1;
     while (end < entries.length && end - start < MAX_ITEMS && !endsGroup(entries[end - 1] as KeyValue)) end++;
@@ -102,7 +102,7 @@ function* groupsOf(entries: readonly KeyValue[]): Iterable<readonly KeyValue[]> 
   }
 }
 
-function groupOf(list: ListParts, entries: readonly KeyValue[]): Promise<GzipPart> {
+function compressGroup(list: ListParts, entries: readonly KeyValue[]): Promise<GzipPart> {
   const first = entries[0] as KeyValue;
   let forms = groups.get(first);
   if (!forms) {
@@ -111,7 +111,7 @@ function groupOf(list: ListParts, entries: readonly KeyValue[]): Promise<GzipPar
   }
   const known = forms.get(list.form);
   if (known && known.entries.length === entries.length && known.entries.every((entry, i) => entry === entries[i])) return known.part;
-  const part = packedPart(Buffer.concat(itemsOf(list, entries)));
+  const part = compressPart(Buffer.concat(encodeItems(list, entries)));
   forms.set(list.form, { entries, part });
   // a part that could not be compressed is tried again
   part.catch(() => forms.delete(list.form));

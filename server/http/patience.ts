@@ -4,10 +4,10 @@ import { ApiError, type Status, timeout } from "../errors.js";
 import type { RequestDeadline } from "../pipeline/types.js";
 
 /** Source: handlers.requestTimeoutUpperBound. */
-const LONGEST_MS = 34_000;
+const MAX_TIMEOUT_MS = 34_000;
 
 /** Such an answer has no Content-Type. Source: apiserver pkg/server/filters/timeout.go. */
-const ALLOTTED = {
+const TIMEOUT_STATUS = {
   metadata: {},
   status: "Failure",
   message: "Timeout: request did not complete within the allotted timeout",
@@ -17,9 +17,9 @@ const ALLOTTED = {
 } as unknown as Status;
 
 /** The parameter `timeout` is valid already; 0 means none. */
-export function patienceOf(query: URLSearchParams): RequestDeadline {
+export function getRequestDeadline(query: URLSearchParams): RequestDeadline {
   const given = query.get("timeout");
   const ms = (given && parseDuration(given)) || Number.POSITIVE_INFINITY;
-  if (ms < LONGEST_MS) return { until: performance.now() + ms, over: () => new ApiError(ALLOTTED) };
-  return { until: performance.now() + LONGEST_MS, over: () => timeout("request did not complete within requested timeout - context deadline exceeded") };
+  if (ms < MAX_TIMEOUT_MS) return { until: performance.now() + ms, over: () => new ApiError(TIMEOUT_STATUS) };
+  return { until: performance.now() + MAX_TIMEOUT_MS, over: () => timeout("request did not complete within requested timeout - context deadline exceeded") };
 }

@@ -1,9 +1,9 @@
 import type { StreamReply } from "../streams/call.js";
 
 /** Answers with a line of plain text that browsers must not take for HTML. Source: Go's net/http Error. */
-export async function answerPlainly(reply: StreamReply, code: number, text: string): Promise<void> {
+export async function sendPlainText(reply: StreamReply, code: number, text: string): Promise<void> {
   reply.code(code).header("content-type", "text/plain; charset=utf-8").header("x-content-type-options", "nosniff").send(`${text}\n`);
 }
 
 /** What net/http answers where nothing is served. */
-export const plainNotFound = (reply: StreamReply): Promise<void> => answerPlainly(reply, 404, "404 page not found");
+export const plainNotFound = (reply: StreamReply): Promise<void> => sendPlainText(reply, 404, "404 page not found");

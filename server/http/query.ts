@@ -3,12 +3,12 @@ import { lacks, NEWEST } from "../../kinds/releases/index.js";
 import { validateFieldManager } from "../../kinds/validation/metadata.js";
 import { badRequest, invalid } from "../errors.js";
 import type { DeleteParameters } from "../pipeline/delete.js";
-import { deleteOptionsFindings, dryRunFindings } from "../pipeline/deleteoptions.js";
+import { validateDeleteOptions, validateDryRun } from "../pipeline/deleteoptions.js";
 import type { ListParameters } from "../pipeline/list.js";
 import { parseSelectors } from "../pipeline/selection.js";
 import type { FieldValidation, RequestContext } from "../pipeline/types.js";
 
-const refuse = (kind: string, errors: readonly FieldError[]): void => {
+const throwIfInvalid = (kind: string, errors: readonly FieldError[]): void => {
   if (errors.length) throw invalid({ group: "meta.k8s.io", kind }, "", errors);
 };
 
@@ -20,14 +20,14 @@ export function parseQuery(text: string): URLSearchParams {
 }
 
 /** A boolean parameter, as Go converts it: true if it is present and not "false" or "0". Source: runtime.Convert_Slice_string_To_bool. */
-export function flag(query: URLSearchParams, name: string): boolean | undefined {
+export function booleanParameter(query: URLSearchParams, name: string): boolean | undefined {
   const value = query.get(name);
   if (value === null) return undefined;
   return value.toLowerCase() !== "false" && value !== "0";
 }
 
 /** An integer parameter. Throws a 400 with Go's text when it is invalid. Source: strconv.ParseInt. */
-export function integer(query: URLSearchParams, name: string): number | undefined {
+export function integerParameter(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
   const bad = (why: string) => badRequest(`strconv.ParseInt: parsing ${quote(text)}: ${why}`);
@@ -51,11 +51,11 @@ export interface ListQuery extends ListParameters {
 }
 
 /** Source: metav1.ListOptions, internalversion defaults and validation. `forceWatch` on the legacy watch paths. */
-export function listQuery(query: URLSearchParams, forceWatch = false, release = NEWEST): ListQuery {
+export function parseListQuery(query: URLSearchParams, forceWatch = false, release = NEWEST): ListQuery {
   const hasWatchList = !lacks(release, "WatchList");
-  const watch = flag(query, "watch") === true;
+  const watch = booleanParameter(query, "watch") === true;
   const resourceVersion = query.get("resourceVersion") ?? "";
-  let sendInitialEvents = flag(query, "sendInitialEvents");
+  let sendInitialEvents = booleanParameter(query, "sendInitialEvents");
   let match = query.get("resourceVersionMatch") ?? "";
   const token = query.get("continue") ?? "";
   // a watch from "0" or without a version begins with the current state and marks its end (SetListOptionsDefaults); the legacy paths do not set `watch`
@@ -65,25 +65,25 @@ export function listQuery(query: URLSearchParams, forceWatch = false, release = 
   }
   const labelSelector = query.get("labelSelector") ?? "";
   const fieldSelector = query.get("fieldSelector") ?? "";
-  const errors = watch ? watchErrors(match, token, sendInitialEvents, hasWatchList) : listErrors(match, token, resourceVersion, sendInitialEvents);
+  const errors = watch ? validateWatchOptions(match, token, sendInitialEvents, hasWatchList) : validateListOptions(match, token, resourceVersion, sendInitialEvents);
   // an invalid selector is reported first, because upstream fails to decode it
   if (errors.length > 0) parseSelectors(labelSelector, fieldSelector);
-  refuse("ListOptions", errors);
+  throwIfInvalid("ListOptions", errors);
   return {
     watch: watch || forceWatch,
     labelSelector,
     fieldSelector,
-    limit: integer(query, "limit") ?? 0,
+    limit: integerParameter(query, "limit") ?? 0,
     continue: token,
     resourceVersion,
     resourceVersionMatch: match,
-    timeoutSeconds: integer(query, "timeoutSeconds"),
-    allowWatchBookmarks: flag(query, "allowWatchBookmarks") === true,
+    timeoutSeconds: integerParameter(query, "timeoutSeconds"),
+    allowWatchBookmarks: booleanParameter(query, "allowWatchBookmarks") === true,
     sendInitialEvents,
   };
 }
 
-function listErrors(match: string, token: string, version: string, initial: boolean | undefined): FieldError[] {
+function validateListOptions(match: string, token: string, version: string, initial: boolean | undefined): FieldError[] {
   const errors: FieldError[] = [];
   const path = "resourceVersionMatch";
   if (match) {
@@ -96,7 +96,7 @@ function listErrors(match: string, token: string, version: string, initial: bool
   return errors;
 }
 
-function watchErrors(match: string, token: string, initial: boolean | undefined, hasWatchList: boolean): FieldError[] {
+function validateWatchOptions(match: string, token: string, initial: boolean | undefined, hasWatchList: boolean): FieldError[] {
   const errors: FieldError[] = [];
   const path = "resourceVersionMatch";
   if (initial !== undefined && match !== "NotOlderThan")
@@ -122,9 +122,9 @@ export interface WriteQuery {
 }
 
 /** CreateOptions, UpdateOptions or PatchOptions from the URL. With `applying` the field manager is required. Source: meta/v1/validation. */
-export function writeQuery(query: URLSearchParams, kind: "CreateOptions" | "UpdateOptions" | "PatchOptions", applying = false): WriteQuery {
+export function parseWriteQuery(query: URLSearchParams, kind: "CreateOptions" | "UpdateOptions" | "PatchOptions", applying = false): WriteQuery {
   const errors: FieldError[] = [];
-  const force = flag(query, "force");
+  const force = booleanParameter(query, "force");
   const fieldManager = query.get("fieldManager") ?? "";
   if (kind === "PatchOptions") {
     if (applying && fieldManager === "")
@@ -133,32 +133,32 @@ export function writeQuery(query: URLSearchParams, kind: "CreateOptions" | "Upda
   }
   errors.push(...validateFieldManager(fieldManager, "fieldManager"));
   const dry = query.getAll("dryRun");
-  errors.push(...dryRunFindings(dry));
+  errors.push(...validateDryRun(dry));
   const validation = query.get("fieldValidation") ?? "";
   if (!["", "Ignore", "Warn", "Strict"].includes(validation)) errors.push(notSupportedText("fieldValidation", validation, ["", "Ignore", "Strict", "Warn"]));
-  refuse(kind, errors);
+  throwIfInvalid(kind, errors);
   const options = { ...(fieldManager ? { fieldManager } : {}), ...(validation ? { fieldValidation: validation } : {}) };
   return { dryRun: dry.length > 0, fieldManager, fieldValidation: (validation || "Warn") as FieldValidation, force, options };
 }
 
 /** Preconditions in the URL of a DELETE without a body. Source: meta/v1 Convert_url_Values_To_v1_DeleteOptions. */
-function preconditionsOf(query: URLSearchParams): DeleteParameters["preconditions"] {
+function parsePreconditions(query: URLSearchParams): DeleteParameters["preconditions"] {
   const [uid, resourceVersion] = [query.get("uid") || undefined, query.get("resourceVersion") || undefined];
   return uid === undefined && resourceVersion === undefined ? undefined : { uid, resourceVersion };
 }
 
 /** DeleteOptions from the decoded body or, without a body, from the URL. */
-export function deleteQuery(query: URLSearchParams, body: Readonly<Record<string, unknown>> | undefined): { options: DeleteParameters; dryRun: boolean } {
+export function parseDeleteQuery(query: URLSearchParams, body: Readonly<Record<string, unknown>> | undefined): { options: DeleteParameters; dryRun: boolean } {
   const source = body ?? {
-    gracePeriodSeconds: exact(integer(query, "gracePeriodSeconds"), query.get("gracePeriodSeconds")),
-    preconditions: preconditionsOf(query),
+    gracePeriodSeconds: exact(integerParameter(query, "gracePeriodSeconds"), query.get("gracePeriodSeconds")),
+    preconditions: parsePreconditions(query),
     propagationPolicy: query.get("propagationPolicy") ?? undefined,
-    orphanDependents: flag(query, "orphanDependents"),
+    orphanDependents: booleanParameter(query, "orphanDependents"),
     dryRun: query.has("dryRun") ? query.getAll("dryRun") : undefined,
   };
   const options = source as DeleteParameters & { dryRun?: string[] };
   // a body replaces the URL's options, dryRun included
   const dry = options.dryRun ?? [];
-  refuse("DeleteOptions", deleteOptionsFindings(options));
+  throwIfInvalid("DeleteOptions", validateDeleteOptions(options));
   return { options, dryRun: dry.length > 0 };
 }

@@ -1,18 +1,18 @@
 /** Receives the bytes of a request's body. Handlers decode them: how depends on the verb and the kind, so Fastify's parsers are of no use. */
 import type { IncomingMessage } from "node:http";
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { type ApiError, badRequest, custom } from "../errors.js";
-import { closeGently } from "./connection.js";
+import { type ApiError, badRequest, customError } from "../errors.js";
+import { closeGracefully } from "./connection.js";
 
 /** kube-apiserver's MaxRequestBodyBytes. */
 const BODY_LIMIT = 3 * 1024 * 1024;
 const WITH_BODY: ReadonlySet<string> = new Set(["POST", "PUT", "PATCH", "DELETE", "OPTIONS"]);
 
 /** Whether the headers say that bytes follow them. Source: RFC 9112, section 6.3. */
-export const announcesBody = ({ headers }: Pick<IncomingMessage, "headers">): boolean =>
+export const hasBodyHeaders = ({ headers }: Pick<IncomingMessage, "headers">): boolean =>
   headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
 
-export const hasBody = (request: FastifyRequest): boolean => WITH_BODY.has(request.method) && announcesBody(request);
+export const hasBody = (request: FastifyRequest): boolean => WITH_BODY.has(request.method) && hasBodyHeaders(request);
 
 /** Rejects with a 413 as soon as it is known that the body is too long. The connection then ends, because the client may go on sending. */
 export function receiveBody(request: IncomingMessage, reply: FastifyReply): Promise<Buffer> {
@@ -20,7 +20,7 @@ export function receiveBody(request: IncomingMessage, reply: FastifyReply): Prom
     const refuse = (error: ApiError): void => {
       request.off("data", take).off("end", end);
       reply.header("connection", "close");
-      closeGently(request.socket);
+      closeGracefully(request.socket);
       reject(error);
     };
     const chunks: Buffer[] = [];
@@ -39,4 +39,4 @@ export function receiveBody(request: IncomingMessage, reply: FastifyReply): Prom
   });
 }
 
-const tooLarge = (): ApiError => custom(413, "RequestEntityTooLarge", `Request entity too large: limit is ${BODY_LIMIT}`);
+const tooLarge = (): ApiError => customError(413, "RequestEntityTooLarge", `Request entity too large: limit is ${BODY_LIMIT}`);

@@ -46,7 +46,7 @@ export function parsePath(pathname: string): ParsedPath {
 }
 
 /** A URL without its query. */
-export function pathOf(url: string): string {
+export function stripQuery(url: string): string {
   const at = url.indexOf("?");
   return at < 0 ? url : url.slice(0, at);
 }

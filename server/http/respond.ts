@@ -2,30 +2,30 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import { quote } from "../../apimachinery/field.js";
 import { apiVersionOf, type Kind } from "../../kinds/kind.js";
 import type { KeyValue } from "../../storage/store.js";
-import { inMapOrder } from "../codec/custom.js";
+import { withSortedKeys } from "../codec/custom.js";
 import { indented, listFrame, mapListFrame, stringify, withTypeMeta } from "../codec/encode.js";
 import { loadOnce } from "../codec/lazy.js";
 import { ApiError, badRequest, bareError, notAcceptable, type Status } from "../errors.js";
 import type { ListPage } from "../pipeline/list.js";
-import { objectOf } from "../pipeline/objects.js";
+import { decodeEntry } from "../pipeline/objects.js";
 import type { VerbResponse } from "../pipeline/types.js";
 import { acceptsGzip, compress, GZIP_THRESHOLD } from "./compress.js";
-import type { Accepted } from "./negotiate.js";
-import { forEachInShares } from "../laterturn.js";
-import { isLonger, joinList, type ListParts, packList, streamList } from "./packedlist.js";
-import { type ProtobufAnswers, protobufFor } from "./protobuf.js";
-import { type IncludeObject, partialOf, tableOf } from "./table.js";
+import type { NegotiatedMediaType } from "./negotiate.js";
+import { forEachYielding } from "../laterturn.js";
+import { exceedsSize, joinList, type ListParts, compressList, streamList } from "./packedlist.js";
+import { type ProtobufResponseEncoder, getProtobufEncoder } from "./protobuf.js";
+import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
 
 /** The data that an answer needs besides its object. */
-export interface Rendering {
-  readonly accepted: Accepted;
+export interface ResponseOptions {
+  readonly accepted: NegotiatedMediaType;
   readonly now: number;
   /** The part of each object that a Table contains; checked only when a Table is made, after all other checks. */
   includeObject(): IncludeObject;
 }
 
 /** The parameter `includeObject`. Throws a 400 as in metav1 ValidateTableOptions. */
-export function includeObjectOf(query: URLSearchParams): IncludeObject {
+export function parseIncludeObject(query: URLSearchParams): IncludeObject {
   const value = query.get("includeObject") ?? "";
   if (value === "" || value === "Metadata") return "Metadata";
   if (value === "None" || value === "Object") return value;
@@ -41,11 +41,11 @@ interface ResponseBody {
   readonly status?: Status;
   json(): Buffer;
   /** undefined when there is no protobuf form: then JSON is sent. */
-  protobuf(encoder: ProtobufAnswers): Buffer | undefined;
+  protobuf(encoder: ProtobufResponseEncoder): Buffer | undefined;
 }
 
 /** Whether JSON is indented: on request, and for command line tools and browsers. Source: negotiation.isPrettyPrint. */
-function pretty({ url, headers }: FastifyRequest): boolean {
+function isPrettyPrint({ url, headers }: FastifyRequest): boolean {
   const at = url.indexOf("pretty");
   const value = at < 0 ? "" : (new URLSearchParams(url.slice(url.indexOf("?") + 1)).get("pretty") ?? "");
   // Source: strconv.ParseBool
@@ -53,9 +53,9 @@ function pretty({ url, headers }: FastifyRequest): boolean {
   return /^(curl|Wget|Mozilla\/5\.0)/.test(headers["user-agent"] ?? "");
 }
 
-async function send(reply: FastifyReply, code: number, accepted: Accepted, body: ResponseBody): Promise<void> {
+async function send(reply: FastifyReply, code: number, accepted: NegotiatedMediaType, body: ResponseBody): Promise<void> {
   reply.request.audit?.answers(body.status, () => body.json().toString("utf8"));
-  const answers = protobufFor(accepted.mediaType);
+  const answers = getProtobufEncoder(accepted.mediaType);
   const encoded = answers && body.protobuf(answers instanceof Promise ? await answers : answers);
   const typed = (type: string): FastifyReply => reply.code(code).header("content-type", type + (accepted.parameters ?? ""));
   if (encoded) return sendBytes(typed("application/vnd.kubernetes.protobuf"), encoded);
@@ -66,7 +66,7 @@ async function send(reply: FastifyReply, code: number, accepted: Accepted, body:
   const json = body.json();
   return sendBytes(
     typed("application/json"),
-    accepted.pretty || pretty(reply.request) ? Buffer.from(indented(json.toString("utf8"))) : Buffer.concat([json, NEWLINE]),
+    accepted.pretty || isPrettyPrint(reply.request) ? Buffer.from(indented(json.toString("utf8"))) : Buffer.concat([json, NEWLINE]),
   );
 }
 
@@ -82,13 +82,13 @@ async function sendBytes(reply: FastifyReply, bytes: Buffer): Promise<void> {
 
 /** The same for lists: parts that were compressed before are reused. */
 async function sendList(reply: FastifyReply, list: ListParts): Promise<void> {
-  if (!isLonger(list, GZIP_THRESHOLD)) reply.send(joinList(list));
+  if (!exceedsSize(list, GZIP_THRESHOLD)) reply.send(joinList(list));
   else if (!acceptsGzip(reply.request.headers["accept-encoding"])) reply.send(streamList(list));
   else
     reply
       .header("content-encoding", "gzip")
       .header("vary", "Accept-Encoding")
-      .send(await packList(list));
+      .send(await compressList(list));
 }
 
 /** A value that contains its own apiVersion and kind. */
@@ -99,7 +99,7 @@ const valueBody = (value: object): ResponseBody => ({
 });
 
 /** Sends one object in the form that the client requested. A Status is never transformed. */
-export function sendAnswer(reply: FastifyReply, answer: VerbResponse, kind: Kind | undefined, rendering: Rendering): Promise<void> {
+export function sendResponse(reply: FastifyReply, answer: VerbResponse, kind: Kind | undefined, rendering: ResponseOptions): Promise<void> {
   const { accepted } = rendering;
   const { as } = accepted;
   // checked even for a Status, which has no Table
@@ -111,11 +111,11 @@ export function sendAnswer(reply: FastifyReply, answer: VerbResponse, kind: Kind
       json() {
         const isMap = kind?.kind === answer.kind && !kind.schema.builtIn;
         if (entry) return isMap ? entry.bytes : withTypeMeta(entry.bytes, apiVersion, answer.kind);
-        return valueBody(isMap ? inMapOrder(answer.object) : answer.object).json();
+        return valueBody(isMap ? withSortedKeys(answer.object) : answer.object).json();
       },
       protobuf: (encoder) =>
         entry && kind?.kind === answer.kind
-          ? encoder.encodeEntry(entry, kind, objectOf)
+          ? encoder.encodeEntry(entry, kind, decodeEntry)
           : encoder.encodeProtobuf({ ...answer.object, kind: answer.kind, apiVersion }),
     };
     return send(reply, answer.code, accepted, body);
@@ -126,12 +126,12 @@ export function sendAnswer(reply: FastifyReply, answer: VerbResponse, kind: Kind
     throw notAcceptableText(`you requested PartialObjectMetadataList, but the requested object is not a list (*${goType(kind)})`);
   const body =
     as === "Table"
-      ? tableOf(kind, [answer.object], { resourceVersion: answer.object.metadata.resourceVersion }, tableOptions(rendering, version))
-      : partialOf(kind, answer.object, version);
+      ? toTable(kind, [answer.object], { resourceVersion: answer.object.metadata.resourceVersion }, tableOptions(rendering, version))
+      : toPartialObjectMetadata(kind, answer.object, version);
   return send(reply, answer.code, accepted, valueBody(body));
 }
 
-const tableOptions = ({ now, includeObject }: Rendering, version: string) => ({ now, includeObject: includeObject(), version });
+const tableOptions = ({ now, includeObject }: ResponseOptions, version: string) => ({ now, includeObject: includeObject(), version });
 
 /** The Go type of the internal object in two errors: `core.ConfigMap`. */
 const goType = (kind: Kind): string =>
@@ -143,7 +143,7 @@ function notAcceptableText(message: string): ApiError {
 }
 
 /** Sends a page of a list: the joined stored bytes, a Table, or partial metadata. */
-export async function sendPage(reply: FastifyReply, page: ListPage, rendering: Rendering): Promise<void> {
+export async function sendPage(reply: FastifyReply, page: ListPage, rendering: ResponseOptions): Promise<void> {
   const { accepted } = rendering;
   const { kind } = page;
   const metadata = {
@@ -159,20 +159,20 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
       const listKind = kind.listKind ?? `${kind.kind}List`;
       const item = (entry: KeyValue): Buffer => entry.bytes;
       if (kind.schema.builtIn) return { ...listFrame(apiVersion, listKind, metadata), form: "json", entries, item };
-      return { ...mapListFrame(apiVersion, listKind, inMapOrder(metadata)), form: `json ${kind.schema.name}`, entries, item };
+      return { ...mapListFrame(apiVersion, listKind, withSortedKeys(metadata)), form: `json ${kind.schema.name}`, entries, item };
     };
-    if (accepted.mediaType === "application/yaml" || (accepted.mediaType === "application/json" && (accepted.pretty || pretty(reply.request))))
+    if (accepted.mediaType === "application/yaml" || (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request))))
       return send(reply, 200, accepted, { json: () => joinList(json()).subarray(0, -1), protobuf: () => undefined });
     reply.request.audit?.answers(undefined, () => joinList(json()).toString("utf8").trimEnd());
-    const answers = await protobufFor(accepted.mediaType);
-    if (answers) await forEachInShares(entries, (entry) => answers.prepareEntry(entry, kind, objectOf));
+    const answers = await getProtobufEncoder(accepted.mediaType);
+    if (answers) await forEachYielding(entries, (entry) => answers.prepareEntry(entry, kind, decodeEntry));
     return sendList(
       reply.code(200).header("content-type", accepted.mediaType + (accepted.parameters ?? "")),
-      answers ? { ...answers.encodeList(kind, metadata, entries, objectOf), form: `protobuf ${kind.schema.name}`, entries } : json(),
+      answers ? { ...answers.encodeList(kind, metadata, entries, decodeEntry), form: `protobuf ${kind.schema.name}`, entries } : json(),
     );
   }
-  const objects = page.entries.map((entry) => objectOf(entry, kind));
-  if (accepted.as === "Table") return send(reply, 200, accepted, valueBody(tableOf(kind, objects, metadata, tableOptions(rendering, version))));
+  const objects = page.entries.map((entry) => decodeEntry(entry, kind));
+  if (accepted.as === "Table") return send(reply, 200, accepted, valueBody(toTable(kind, objects, metadata, tableOptions(rendering, version))));
   if (accepted.as === "PartialObjectMetadata")
     throw notAcceptableText(`you requested PartialObjectMetadata, but the requested object is a list (*${goType(kind)}List)`);
   const body = {
@@ -180,7 +180,7 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
     apiVersion: `meta.k8s.io/${version}`,
     metadata,
     // upstream appends to a nil slice, so an empty list is null
-    items: objects.length ? objects.map((o) => partialOf(kind, o, version)) : null,
+    items: objects.length ? objects.map((o) => toPartialObjectMetadata(kind, o, version)) : null,
   };
   return send(reply, 200, accepted, valueBody(body));
 }
@@ -189,7 +189,7 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
 export async function sendStatus(
   reply: FastifyReply,
   status: Status,
-  accepted: Accepted | undefined,
+  accepted: NegotiatedMediaType | undefined,
   headers: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   const retry = status.details?.retryAfterSeconds;
@@ -199,7 +199,7 @@ export async function sendStatus(
 }
 
 /** Sends an object without a served kind, such as a discovery document. */
-export const sendValue = (reply: FastifyReply, value: object, accepted: Accepted, code = 200): Promise<void> => send(reply, code, accepted, valueBody(value));
+export const sendValue = (reply: FastifyReply, value: object, accepted: NegotiatedMediaType, code = 200): Promise<void> => send(reply, code, accepted, valueBody(value));
 
 /** Sends indented JSON without negotiation, as upstream does in some places. Source: responsewriters.WriteRawJSON. */
 export function sendRawJson(reply: FastifyReply, value: object, code = 200): void {

@@ -1,7 +1,7 @@
 import type { TableColumn, Kind, Printer } from "../../kinds/kind.js";
 import type { KubeObject, ObjectMeta } from "../../kinds/object.js";
 import { DEFAULT_PRINTER } from "../../kinds/printing.js";
-import { inMapOrder } from "../codec/custom.js";
+import { withSortedKeys } from "../codec/custom.js";
 
 /** The part of the object in each row. */
 export type IncludeObject = "None" | "Metadata" | "Object";
@@ -27,7 +27,7 @@ const definition = (c: TableColumn): object => ({
  * A metav1.Table for objects of one kind. `listMeta` is the list's metadata, or `{ resourceVersion }` for a single object. Source: rest.TableConvertor and
  * handlers.asTable.
  */
-export function tableOf(kind: Kind, objects: readonly KubeObject[], listMeta: object, options: TableOptions): object {
+export function toTable(kind: Kind, objects: readonly KubeObject[], listMeta: object, options: TableOptions): object {
   const printer: Printer = kind.printer ?? DEFAULT_PRINTER;
   const { order } = printer;
   const rows = (order ? [...objects].sort(order) : objects).map((object) => {
@@ -46,12 +46,12 @@ export function tableOf(kind: Kind, objects: readonly KubeObject[], listMeta: ob
 
 function rowObject(kind: Kind, object: KubeObject, options: TableOptions): object | null {
   if (options.includeObject === "None") return null;
-  if (options.includeObject === "Metadata") return partialOf(kind, object, options.version);
-  return kind.schema.builtIn ? object : inMapOrder(object);
+  if (options.includeObject === "Metadata") return toPartialObjectMetadata(kind, object, options.version);
+  return kind.schema.builtIn ? object : withSortedKeys(object);
 }
 
 /** metav1.PartialObjectMetadata of an object. */
-export const partialOf = (kind: Kind, { metadata }: KubeObject, version: string): object => ({
+export const toPartialObjectMetadata = (kind: Kind, { metadata }: KubeObject, version: string): object => ({
   kind: "PartialObjectMetadata",
   apiVersion: `meta.k8s.io/${version}`,
   metadata: kind.hiddenAnnotations?.some((key) => metadata.annotations?.[key] !== undefined) ? without(metadata, kind.hiddenAnnotations) : metadata,

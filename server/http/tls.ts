@@ -3,20 +3,20 @@ import { X509Certificate } from "node:crypto";
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import type { TLSSocket, Server as TlsServer } from "node:tls";
-import type { Authorities } from "../auth/clientcertificates.js";
+import type { ClientCaBundle } from "../auth/clientcertificates.js";
 
 export interface TlsOptions {
   /** PEM, both. */
   readonly key: string;
   readonly cert: string;
   /** The accepted authorities of client certificates: the same object until they change. */
-  readonly clients: () => Authorities;
+  readonly clients: () => ClientCaBundle;
 }
 
-const shown = new WeakMap<Socket, readonly X509Certificate[]>();
+const peerCertificates = new WeakMap<Socket, readonly X509Certificate[]>();
 
 /** The client's certificate, then the intermediate ones that it sent; undefined without one. */
-export const certificatesOf = (socket: Socket): readonly X509Certificate[] | undefined => shown.get(socket);
+export const getPeerCertificates = (socket: Socket): readonly X509Certificate[] | undefined => peerCertificates.get(socket);
 
 /**
  * Client certificates are optional. Clients with several certificates choose by the names of the authorities. The certificate is verified with each request,
@@ -33,7 +33,7 @@ export const tlsSettings = ({ key, cert, clients }: TlsOptions): object => ({
 });
 
 /** Stores the certificates of clients, and sends new clients the changed list of authorities. */
-export function followClients(server: Server | TlsServer, options: TlsOptions): void {
+export function trackClientCertificates(server: Server | TlsServer, options: TlsOptions): void {
   let named = options.clients();
   // before the TLS handshake
   (server as Server).prependListener("connection", () => {
@@ -42,16 +42,16 @@ export function followClients(server: Server | TlsServer, options: TlsOptions): 
     named = now;
     (server as unknown as TlsServer).setSecureContext(tlsSettings(options));
   });
-  const chains = new Chains();
+  const chains = new CertificateChainCache();
   // at once: this also clears OpenSSL's error about the certificate, which the next read would take for an error of the connection
   (server as TlsServer).on("secureConnection", (socket: TLSSocket) => {
     const certificate = socket.getPeerX509Certificate();
-    if (certificate) shown.set(socket, [certificate, ...chains.of(certificate, socket.isSessionReused())]);
+    if (certificate) peerCertificates.set(socket, [certificate, ...chains.of(certificate, socket.isSessionReused())]);
   });
 }
 
 /** Intermediate certificates that clients sent. A resumed session has only the client's own certificate. */
-class Chains {
+class CertificateChainCache {
   readonly #sent = new Map<string, readonly Buffer[]>();
   /** With more clients than this, some resumed sessions are refused. Sessions last for minutes. */
   static readonly #MOST = 1000;
@@ -65,7 +65,7 @@ class Chains {
     if (others.length === 0) return others;
     const raw = others.map((other) => other.raw);
     this.#sent.set(fingerprint256, raw);
-    if (this.#sent.size > Chains.#MOST) this.#sent.delete(this.#sent.keys().next().value as string);
+    if (this.#sent.size > CertificateChainCache.#MOST) this.#sent.delete(this.#sent.keys().next().value as string);
     return others;
   }
 }

@@ -13,14 +13,14 @@ export interface UpgradeConnection {
 const connections = new WeakMap<IncomingMessage, UpgradeConnection>();
 
 /** The connection of a request for any other protocol; undefined for other requests. */
-export const connectionOf = (request: IncomingMessage): UpgradeConnection | undefined => connections.get(request);
+export const getUpgradeConnection = (request: IncomingMessage): UpgradeConnection | undefined => connections.get(request);
 
 /** The connection of a request for WebSocket; undefined for other requests. Source: wsstream.IsWebSocketRequest. */
-export function webSocketOf(request: IncomingMessage): UpgradeConnection | undefined {
-  return asksForWebSocket(request.headers) ? connections.get(request) : undefined;
+export function getWebSocketConnection(request: IncomingMessage): UpgradeConnection | undefined {
+  return isWebSocketRequest(request.headers) ? connections.get(request) : undefined;
 }
 
-export function asksForWebSocket({ upgrade, connection }: IncomingHttpHeaders): boolean {
+export function isWebSocketRequest({ upgrade, connection }: IncomingHttpHeaders): boolean {
   return upgrade?.toLowerCase() === "websocket" && /(^|[\s,])upgrade($|[\s,])/i.test(connection ?? "");
 }
 
@@ -29,7 +29,7 @@ export function routeUpgrades(server: Server, routing: FastifyInstance["routing"
   server.on("upgrade", (request: IncomingMessage, socket: Socket, head: Buffer) => {
     connections.set(request, { socket, head });
     socket.on("error", () => socket.destroy());
-    afterAnswers(socket, () => route(request, socket));
+    afterPendingResponses(socket, () => route(request, socket));
   });
   const route = (request: IncomingMessage, socket: Socket): void => {
     const response = new ServerResponse(request);
@@ -41,9 +41,9 @@ export function routeUpgrades(server: Server, routing: FastifyInstance["routing"
 }
 
 /** Runs after the answers to earlier requests were sent. Node ensures this order for other requests, but not for these. */
-function afterAnswers(socket: Socket, run: () => void): void {
+function afterPendingResponses(socket: Socket, run: () => void): void {
   const { _httpMessage: answer } = socket as Socket & { readonly _httpMessage?: ServerResponse | null };
-  if (answer) answer.once("close", () => afterAnswers(socket, run));
+  if (answer) answer.once("close", () => afterPendingResponses(socket, run));
   else if (!socket.destroyed) {
     // removes the timeout of a connection that waits for its next request
     socket.setTimeout(0);

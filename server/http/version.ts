@@ -1,7 +1,7 @@
 import type { Release } from "../../kinds/releases/index.js";
 
 /** `/version`. Source: apimachinery pkg/version Info. */
-export function versionOf({ version, gitVersion, goVersion }: Release) {
+export function versionInfo({ version, gitVersion, goVersion }: Release) {
   const [major, minor] = version.split(".");
   return {
     major,

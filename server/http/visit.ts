@@ -1,11 +1,11 @@
 /** Priority and fairness for HTTP requests. Source: apiserver pkg/server/filters/priority-and-fairness.go. */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { parseDuration } from "../../kinds/time.js";
-import { type AuthorizationAttributes, isPath } from "../auth/authorizer.js";
+import { type AuthorizationAttributes, isNonResourceRequest } from "../auth/authorizer.js";
 import type { FlowControl, Schema } from "../flowcontrol/index.js";
 import type { RequestFlow, PriorityLevel, FlowSeat, TooManyRequests } from "../flowcontrol/level.js";
 import type { Services, UserInfo } from "../pipeline/types.js";
-import { answerPlainly } from "./plain.js";
+import { sendPlainText } from "./plain.js";
 import type { ParsedPath } from "./requestinfo.js";
 
 declare module "fastify" {
@@ -24,7 +24,7 @@ const isLongRunning = (parsed: ParsedPath, pathname: string): boolean =>
 const DEADLINE_MS = 60_000;
 
 /** A client waits in a queue for at most a quarter of its timeout. `timeout` is valid already. Source: getRequestWaitContext. */
-function longestWait(query: URLSearchParams): number {
+function maxQueueWaitMs(query: URLSearchParams): number {
   const given = query.get("timeout");
   return Math.min((given && parseDuration(given)) || DEADLINE_MS, DEADLINE_MS) / 4;
 }
@@ -48,14 +48,14 @@ class PrioritizedRequest {
     private readonly schema: Schema,
     private readonly level: PriorityLevel,
     private readonly user: UserInfo,
-    private readonly about: () => AuthorizationAttributes,
-    private readonly asked: ApiRequest,
+    private readonly getAttributes: () => AuthorizationAttributes,
+    private readonly apiRequest: ApiRequest,
   ) {}
 
   /** Throws TooManyRequests. */
-  take(): Promise<FlowSeat> {
-    const { reply, query } = this.asked;
-    this.seat ??= this.level.take(this.flow, longestWait(query), (giveUp) => reply.raw.once("close", giveUp));
+  acquireSeat(): Promise<FlowSeat> {
+    const { reply, query } = this.apiRequest;
+    this.seat ??= this.level.take(this.flow, maxQueueWaitMs(query), (giveUp) => reply.raw.once("close", giveUp));
     return this.seat;
   }
 
@@ -63,14 +63,14 @@ class PrioritizedRequest {
   readonly outside: NonNullable<Services["outside"]> = async (wait) => {
     const began = performance.now();
     try {
-      await this.take();
+      await this.acquireSeat();
       return await wait();
     } finally {
       this.waitedMs += performance.now() - began;
     }
   };
 
-  leave(): void {
+  releaseSeat(): void {
     this.seat?.then(
       (seat) => this.level.leave(seat),
       () => {},
@@ -79,36 +79,36 @@ class PrioritizedRequest {
   }
 
   private details(): string[] {
-    const { pathname, parsed } = this.asked;
-    const about = this.about();
-    if (isPath(about) || parsed.type === "other") return [this.user.name, about.verb, pathname, "", "", "", "", ""];
+    const { pathname, parsed } = this.apiRequest;
+    const getAttributes = this.getAttributes();
+    if (isNonResourceRequest(getAttributes) || parsed.type === "other") return [this.user.name, getAttributes.verb, pathname, "", "", "", "", ""];
     const { group, version } = parsed.path;
-    const { verb, namespace, name, resource, subresource } = about;
+    const { verb, namespace, name, resource, subresource } = getAttributes;
     return [this.user.name, verb, pathname, namespace, name, group ? `${group}/${version}` : version, resource, subresource];
   }
 
   private get flow(): RequestFlow {
     const { name, method } = this.schema;
-    const about = method === "ByNamespace" ? this.about() : undefined;
-    const namespace = about && "namespace" in about ? about.namespace : "";
+    const getAttributes = method === "ByNamespace" ? this.getAttributes() : undefined;
+    const namespace = getAttributes && "namespace" in getAttributes ? getAttributes.namespace : "";
     return { schema: name, distinguisher: method === "ByUser" ? this.user.name : namespace, details: () => this.details() };
   }
 }
 
 /** Finds the priority level of a request. Returns a promise if all seats of the level are taken. */
-export function receive(flows: FlowControl, user: UserInfo, about: () => AuthorizationAttributes, asked: ApiRequest): Promise<FlowSeat> | undefined {
-  const { request, reply, pathname, parsed } = asked;
+export function applyFlowControl(flows: FlowControl, user: UserInfo, getAttributes: () => AuthorizationAttributes, apiRequest: ApiRequest): Promise<FlowSeat> | undefined {
+  const { request, reply, pathname, parsed } = apiRequest;
   if (isLongRunning(parsed, pathname)) return undefined;
-  const schema = flows.classify(user, about);
+  const schema = flows.classify(user, getAttributes);
   reply.header("x-kubernetes-pf-flowschema-uid", schema.uid).header("x-kubernetes-pf-prioritylevel-uid", schema.level.uid);
-  const level = flows.levelOf(schema.level);
+  const level = flows.getLevel(schema.level);
   level.pass(schema.name);
   if (level.isExempt) return undefined;
-  const visit = new PrioritizedRequest(schema, level, user, about, asked);
+  const visit = new PrioritizedRequest(schema, level, user, getAttributes, apiRequest);
   request.visit = visit;
-  return level.isFree ? undefined : visit.take();
+  return level.isFree ? undefined : visit.acquireSeat();
 }
 
-export function refuse(reply: FastifyReply, { message, retryAfter }: TooManyRequests): void {
-  void answerPlainly(reply.header("retry-after", String(retryAfter)), 429, message);
+export function sendTooManyRequests(reply: FastifyReply, { message, retryAfter }: TooManyRequests): void {
+  void sendPlainText(reply.header("retry-after", String(retryAfter)), 429, message);
 }

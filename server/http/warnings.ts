@@ -8,7 +8,7 @@ const CONTROL = /\p{Cc}/u;
 const LONE_SURROGATE = /[\ud800-\udfff]/u;
 
 /** A warning in the format of RFC 7234, as bytes; undefined for text that a header cannot contain. Source: net.NewWarningHeader. */
-function headerOf(text: string): string | undefined {
+function formatWarningHeader(text: string): string | undefined {
   if (CONTROL.test(text) || LONE_SURROGATE.test(text)) return undefined;
   // Node writes header values as latin1, so this passes the bytes of UTF-8
   return Buffer.from(`299 - "${text.replace(/\\/g, "\\\\").replace(/"/g, '\\"')}"`).toString("latin1");
@@ -37,7 +37,7 @@ export class Warnings {
   private write(text: string): void {
     const runes = [...text];
     const shown = this.truncating && runes.length > TRUNCATE_ITEM ? runes.slice(0, TRUNCATE_ITEM) : runes;
-    const header = headerOf(shown.join(""));
+    const header = formatWarningHeader(shown.join(""));
     if (header === undefined) return;
     this.written += shown.length;
     const before = this.reply.getHeader("warning");

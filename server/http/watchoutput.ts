@@ -16,13 +16,13 @@ export interface WatchOutput {
 }
 
 /** An output that can fall silent: nothing reaches the client, and nothing is lost. */
-export interface HoldableOutput extends WatchOutput {
+export interface PausableOutput extends WatchOutput {
   hold(): void;
   release(): void;
 }
 
 /** `note` hears how many events are sent. */
-export function makeHoldable(output: WatchOutput, note?: (events: number) => void): HoldableOutput {
+export function makePausable(output: WatchOutput, note?: (events: number) => void): PausableOutput {
   let held: Buffer[] | undefined;
   let bytes = 0;
   /** The last one is for all. */

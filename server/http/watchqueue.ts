@@ -2,14 +2,14 @@
  * The events of one watch on their way to the client. An event is encoded only when the client has room for it, so waiting events need no additional memory.
  */
 import type { WatchItem } from "../pipeline/watch.js";
-import { inLaterTurn } from "../laterturn.js";
+import { scheduleTask } from "../laterturn.js";
 import type { WatchOutput } from "./watchoutput.js";
 
 /** The maximum that is encoded in one turn; other requests are served between the turns. */
-const PIECE_BYTES = 64 * 1024;
+const CHUNK_BYTES = 64 * 1024;
 const PIECE_OBJECTS = 1000;
 /** A client with this much unread data gets more only after it has read. */
-const ROOM_BYTES = 256 * 1024;
+const HIGH_WATER_MARK = 256 * 1024;
 
 /** Tells the client up to which revision it has all events. */
 interface Bookmark {
@@ -19,7 +19,7 @@ interface Bookmark {
   readonly initialEventsEnd: boolean;
 }
 
-export type WatchLine = WatchItem | Bookmark;
+export type QueuedWatchEvent = WatchItem | Bookmark;
 
 /** Encodes events in the client's format, in the order in which they are sent. */
 export interface WatchEncoder {
@@ -28,7 +28,7 @@ export interface WatchEncoder {
 }
 
 interface WatchBatch {
-  readonly lines: Iterator<WatchLine | undefined>;
+  readonly lines: Iterator<QueuedWatchEvent | undefined>;
   /** The stored size of waiting events; the initial state of the watch does not count. */
   bytes: number;
 }
@@ -53,13 +53,13 @@ export class WatchQueue {
   }
 
   /** Skips `undefined`. */
-  add(lines: Iterable<WatchLine | undefined>): void {
+  add(lines: Iterable<QueuedWatchEvent | undefined>): void {
     const batch: WatchBatch = { lines: lines[Symbol.iterator](), bytes: 0 };
     this.#waiting.push(batch);
     if (!this.#isHeld) this.#send();
     // most events are sent at once, and measuring an entry may have to make its bytes
     if (this.#waiting.at(-1) !== batch || !Array.isArray(lines)) return;
-    batch.bytes = lines.reduce((sum, line) => sum + bytesOf(line), 0);
+    batch.bytes = lines.reduce((sum, line) => sum + eventSize(line), 0);
     this.#bytes += batch.bytes;
   }
 
@@ -84,17 +84,17 @@ export class WatchQueue {
       return;
     }
     const length = piece.reduce((sum, event) => sum + event.length, 0);
-    this.#isHeld ||= this.#output.behind + length > ROOM_BYTES;
+    this.#isHeld ||= this.#output.behind + length > HIGH_WATER_MARK;
     this.#output.send(piece, this.#isHeld ? this.#goOn : undefined);
   }
 
   /** In a later turn, because the socket may have taken the data at once. */
-  readonly #goOn = (): void => inLaterTurn(() => this.begin());
+  readonly #goOn = (): void => scheduleTask(() => this.begin());
 
   #take(): Buffer[] {
     const piece: Buffer[] = [];
     let length = 0;
-    for (let objects = 0; length < PIECE_BYTES && objects < PIECE_OBJECTS; objects++) {
+    for (let objects = 0; length < CHUNK_BYTES && objects < PIECE_OBJECTS; objects++) {
       const batch = this.#waiting[0];
       if (!batch) break;
       const { done, value } = batch.lines.next();
@@ -112,4 +112,4 @@ export class WatchQueue {
   }
 }
 
-const bytesOf = (line: WatchLine | undefined): number => (!line || line.type === "BOOKMARK" ? 0 : line.entry.bytes.length);
+const eventSize = (line: QueuedWatchEvent | undefined): number => (!line || line.type === "BOOKMARK" ? 0 : line.entry.bytes.length);

@@ -1,19 +1,19 @@
 import { apiVersionOf, type Kind } from "../../kinds/kind.js";
 import type { KeyValue } from "../../storage/store.js";
-import { inMapOrder } from "../codec/custom.js";
+import { withSortedKeys } from "../codec/custom.js";
 import { stringify, withTypeMeta } from "../codec/encode.js";
 import { type ApiError, bareError, notAcceptable } from "../errors.js";
-import { canonicalOf, objectOf } from "../pipeline/objects.js";
+import { canonicalize, decodeEntry } from "../pipeline/objects.js";
 import type { Selection } from "../pipeline/selection.js";
 import type { Services } from "../pipeline/types.js";
-import { parseVersion } from "../pipeline/version.js";
-import { type Watching, type WatchSink, watch } from "../pipeline/watch.js";
-import type { Accepted } from "./negotiate.js";
-import type { ProtobufAnswers } from "./protobuf.js";
+import { parseResourceVersion } from "../pipeline/version.js";
+import { type ActiveWatch, type WatchSink, watch } from "../pipeline/watch.js";
+import type { NegotiatedMediaType } from "./negotiate.js";
+import type { ProtobufResponseEncoder } from "./protobuf.js";
 import type { ListQuery } from "./query.js";
-import { type IncludeObject, partialOf, tableOf } from "./table.js";
+import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
 import type { WatchOutput } from "./watchoutput.js";
-import { type WatchEncoder, type WatchLine, WatchQueue } from "./watchqueue.js";
+import { type WatchEncoder, type QueuedWatchEvent, WatchQueue } from "./watchqueue.js";
 
 /** The timers of streams. They run in real time, because clients do, even when the cluster's clock is moved. */
 export interface StreamClock {
@@ -27,14 +27,14 @@ interface WatchStreamRequest {
   readonly namespace: string;
   readonly query: ListQuery;
   readonly selection: Selection;
-  readonly accepted: Accepted;
+  readonly accepted: NegotiatedMediaType;
   includeObject(): IncludeObject;
   /** The encoder when the client gets protobuf. */
-  readonly protobuf: ProtobufAnswers | undefined;
+  readonly protobuf: ProtobufResponseEncoder | undefined;
 }
 
 /** A client with more unread data than this is disconnected, and must list again. */
-const MAX_BEHIND_BYTES = 16 * 1024 * 1024;
+const MAX_BUFFERED_BYTES = 16 * 1024 * 1024;
 /** Bookmarks come about once a minute (cacher.bookmarkFrequency), and a watch without a timeout ends after half an hour to an hour. */
 const BOOKMARK_MS = 60_000;
 const MIN_TIMEOUT_MS = 1_800_000;
@@ -55,26 +55,26 @@ export function streamWatch(
   const { accepted, query, kind } = request;
   const { protobuf } = request;
   // an invalid version is reported first
-  parseVersion(query.resourceVersion, bareError);
+  parseResourceVersion(query.resourceVersion, bareError);
   if (accepted.mediaType === "application/yaml") throw notAcceptable(["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"]);
-  const encoder = encoderOf(request, () => services.now());
+  const encoder = createWatchEncoder(request, () => services.now());
   const queue = new WatchQueue(output, encoder);
   let open = true;
 
-  const send = (events: Iterable<WatchLine | undefined>): void => {
+  const send = (events: Iterable<QueuedWatchEvent | undefined>): void => {
     if (!open) return;
     queue.add(events);
-    if (queue.behind > MAX_BEHIND_BYTES) stop();
+    if (queue.behind > MAX_BUFFERED_BYTES) stop();
   };
   const sink: WatchSink = {
     items: send,
     initialEventsEnd(revision) {
       if (query.allowWatchBookmarks) send([{ type: "BOOKMARK", revision, initialEventsEnd: true }]);
     },
-    patience: { pause: (ms) => new Promise((resolve) => void clock.setTimeout(resolve, ms)), cutOff: () => stop() },
+    reader: { pause: (ms) => new Promise((resolve) => void clock.setTimeout(resolve, ms)), disconnect: () => stop() },
   };
   let failure: ApiError | undefined;
-  let watcher: Watching | undefined;
+  let watcher: ActiveWatch | undefined;
   try {
     watcher = watch(services, { kind, namespace: request.namespace, selection: request.selection }, query, sink);
   } catch (error) {
@@ -127,10 +127,10 @@ const INITIAL_END = { "k8s.io/initial-events-end": "true" };
 
 const jsonEvent = (type: string, object: unknown): Buffer => Buffer.from(`${stringify({ type, object })}\n`);
 
-const protobufEvent = (protobuf: ProtobufAnswers, type: string, object: object): Buffer =>
+const protobufEvent = (protobuf: ProtobufResponseEncoder, type: string, object: object): Buffer =>
   protobuf.watchFrame(type, protobuf.encodeProtobuf(object) ?? NOTHING);
 
-function encoderOf(request: WatchStreamRequest, now: () => number): WatchEncoder {
+function createWatchEncoder(request: WatchStreamRequest, now: () => number): WatchEncoder {
   const { kind, accepted, protobuf } = request;
   const apiVersion = apiVersionOf(kind);
   const version = accepted.version ?? "v1";
@@ -143,12 +143,12 @@ function encoderOf(request: WatchStreamRequest, now: () => number): WatchEncoder
     const includeObject = request.includeObject();
     let first = true;
     const table = (object: { metadata: object }, rv: string | undefined) => {
-      const value = tableOf(kind, [object as never], { resourceVersion: rv }, { now: now(), includeObject, version, withoutColumns: !first });
+      const value = toTable(kind, [object as never], { resourceVersion: rv }, { now: now(), includeObject, version, withoutColumns: !first });
       first = false;
       return value;
     };
     return {
-      item: ({ type, entry }) => line(type, table(objectOf(entry, kind), String(entry.revision))),
+      item: ({ type, entry }) => line(type, table(decodeEntry(entry, kind), String(entry.revision))),
       bookmark: (revision, end) => line("BOOKMARK", table({ metadata: { ...bookmarkMeta(revision, end) } }, String(revision))),
     };
   }
@@ -156,12 +156,12 @@ function encoderOf(request: WatchStreamRequest, now: () => number): WatchEncoder
   if (accepted.as === "PartialObjectMetadataList") return { item: () => NOTHING, bookmark: () => NOTHING };
   if (accepted.as)
     return {
-      item: ({ type, entry }) => line(type, partialOf(kind, objectOf(entry, kind), version)),
-      bookmark: (revision, end) => line("BOOKMARK", partialOf(kind, { metadata: bookmarkMeta(revision, end) }, version)),
+      item: ({ type, entry }) => line(type, toPartialObjectMetadata(kind, decodeEntry(entry, kind), version)),
+      bookmark: (revision, end) => line("BOOKMARK", toPartialObjectMetadata(kind, { metadata: bookmarkMeta(revision, end) }, version)),
     };
   const encode = (type: string, entry: KeyValue): Buffer =>
     protobuf
-      ? protobuf.watchFrame(type, protobuf.encodeEntry(entry, kind, objectOf))
+      ? protobuf.watchFrame(type, protobuf.encodeEntry(entry, kind, decodeEntry))
       : Buffer.concat([
           Buffer.from(`{"type":"${type}","object":`),
           kind.schema.builtIn ? withTypeMeta(entry.bytes, apiVersion, kind.kind) : entry.bytes,
@@ -180,8 +180,8 @@ function encoderOf(request: WatchStreamRequest, now: () => number): WatchEncoder
     },
     // an object without data, but with the fields that Go always writes (`spec: {containers: null}`)
     bookmark(revision, end) {
-      const object = canonicalOf(kind, { metadata: bookmarkMeta(revision, end) });
-      return line("BOOKMARK", kind.schema.builtIn ? object : inMapOrder(object));
+      const object = canonicalize(kind, { metadata: bookmarkMeta(revision, end) });
+      return line("BOOKMARK", kind.schema.builtIn ? object : withSortedKeys(object));
     },
   };
 }

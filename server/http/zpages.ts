@@ -25,7 +25,7 @@ interface ZPagesOptions {
 type ZPagesFormat = { readonly mediaType: MediaType; readonly version: string } | "text";
 
 /** Text must not name a kind; JSON and YAML must. Source: negotiation.NegotiateMediaTypeOptions with StatuszEndpointRestrictions. */
-function formOf(accept: string | undefined, kind: string): ZPagesFormat {
+function negotiateFormat(accept: string | undefined, kind: string): ZPagesFormat {
   if (!accept?.trim()) return "text";
   for (const { type, subtype, params } of parseAccept(accept)) {
     for (const media of MEDIA) {
@@ -44,7 +44,7 @@ function formOf(accept: string | undefined, kind: string): ZPagesFormat {
 const DELIMITERS = [":", ": ", "=", " "];
 
 /** Top-level paths that the page does not list. */
-const OTHERS = new Set(["apis", "api", "openid", "openapi", ".well-known"]);
+const UNLISTED_PATHS = new Set(["apis", "api", "openid", "openapi", ".well-known"]);
 
 export class ZPages {
   private shown = 0;
@@ -54,7 +54,7 @@ export class ZPages {
   async status(call: NonResourceRequest): Promise<void> {
     const { now, started, goVersion, version, paths } = this.options;
     const folders = new Set(paths().map((path) => path.split("/")[1] as string));
-    const pages = [...folders].filter((folder) => folder && !OTHERS.has(folder)).map((folder) => `/${folder}`);
+    const pages = [...folders].filter((folder) => folder && !UNLISTED_PATHS.has(folder)).map((folder) => `/${folder}`);
     const uptimeSeconds = Math.max(0, Math.floor((now() - started) / 1000));
     const fields = {
       startTime: timestamp(started),
@@ -87,7 +87,7 @@ export class ZPages {
   }
 
   private async answer({ request, reply }: NonResourceRequest, kind: "Statusz" | "Flagz", fields: object, text: (is: string) => string): Promise<void> {
-    const form = formOf(request.headers.accept, kind);
+    const form = negotiateFormat(request.headers.accept, kind);
     const page = kind.toLowerCase();
     if (form === "text") {
       const head = `\napiserver ${page}\nWarning: This endpoint is not meant to be machine parseable, has no formatting compatibility guarantees and is for debugging purposes only.\n`;

@@ -3,16 +3,16 @@ import type { KeyValue } from "../../storage/store.js";
 import { encodeStored } from "../codec/encode.js";
 import { notFound } from "../errors.js";
 import type { ListPage } from "./list.js";
-import { answerEntry, canonicalOf } from "./objects.js";
-import { type ComputedQuery, hookOf } from "./resources/types.js";
+import { entryResponse, canonicalize } from "./objects.js";
+import { type ComputedQuery, getResourceHook } from "./resources/types.js";
 import { EVERYTHING, type Selection } from "./selection.js";
 import type { VerbResponse, Services, RequestTarget } from "./types.js";
 
 /** Reads kinds that are not stored: their objects are computed for each request, and have no versions and no pages. */
 
-function entriesOf(kind: Kind, asked: ComputedQuery): readonly (KeyValue & { readonly memo: ReturnType<typeof canonicalOf> })[] {
-  return (hookOf(asked.services, kind)?.computed?.(asked) ?? []).map((object) => {
-    const memo = canonicalOf(kind, object);
+function computeEntries(kind: Kind, query: ComputedQuery): readonly (KeyValue & { readonly memo: ReturnType<typeof canonicalize> })[] {
+  return (getResourceHook(query.services, kind)?.computed?.(query) ?? []).map((object) => {
+    const memo = canonicalize(kind, object);
     const { namespace = "", name = "" } = memo.metadata;
     return { key: storageKey(kind, namespace, name), revision: 0, created: 0, bytes: encodeStored(memo), memo };
   });
@@ -20,12 +20,12 @@ function entriesOf(kind: Kind, asked: ComputedQuery): readonly (KeyValue & { rea
 
 /** Errors name the object, because upstream has its own code for this kind. Source: pkg/registry/core/componentstatus Get. */
 export function getComputed(services: Services, { kind, namespace, name }: RequestTarget): VerbResponse {
-  const entry = entriesOf(kind, { services, namespace, name, selection: EVERYTHING }).find(({ memo }) => memo.metadata.name === name);
+  const entry = computeEntries(kind, { services, namespace, name, selection: EVERYTHING }).find(({ memo }) => memo.metadata.name === name);
   if (!entry) throw notFound({ group: kind.group, resource: kind.singular }, name);
-  return answerEntry(200, kind, entry);
+  return entryResponse(200, kind, entry);
 }
 
 export function listComputed(services: Services, kind: Kind, namespace: string, selection: Selection): ListPage {
-  const entries = entriesOf(kind, { services, namespace, selection }).filter(({ memo }) => selection.everything || selection.matches(memo));
+  const entries = computeEntries(kind, { services, namespace, selection }).filter(({ memo }) => selection.everything || selection.matches(memo));
   return { kind, entries, resourceVersion: "", continue: "" };
 }

@@ -3,14 +3,14 @@ import { apiVersionOf, type Kind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { schemaOfKind } from "../../kinds/schema/index.js";
 import type { AdmissionAttributes, ObjectType } from "./admission/types.js";
-import { decideUnstored } from "./deciding.js";
+import { decideWithoutWrite } from "./deciding.js";
 import { trackUpdate } from "./managed.js";
-import { ensureNamespace, foldOwnerReferences } from "./metadata.js";
+import { ensureNamespace, dedupOwnerReferences } from "./metadata.js";
 import { copyToEdit } from "./objects.js";
-import type { Deciding, RequestContext, Services, RequestTarget } from "./types.js";
+import type { DecisionServices, RequestContext, Services, RequestTarget } from "./types.js";
 
 /** What the body of such a subresource is: `pods/eviction` takes an Eviction. The type of the resource itself where it has none of its own. */
-export function typeBelow(kind: Kind, subresource: string): ObjectType {
+export function subresourceBodyType(kind: Kind, subresource: string): ObjectType {
   const found = kind.connect?.find(({ name }) => name === subresource);
   if (!found) return kind;
   const { kind: name, group = kind.group, version = kind.version } = found;
@@ -18,7 +18,7 @@ export function typeBelow(kind: Kind, subresource: string): ObjectType {
   return schema ? { group, version, kind: name, schema } : kind;
 }
 
-interface Admitted {
+interface AdmittedBody {
   /** As the mutating part of admission has left it. */
   readonly body: KubeObject;
   /** Runs the other part: to be called as soon as nothing but admission stands against the body. */
@@ -26,13 +26,13 @@ interface Admitted {
 }
 
 /** The body of a POST on such a subresource, which is admitted like any new object. Source: handlers.CreateNamedResource. */
-export function admitBody(services: Deciding, ctx: RequestContext, target: RequestTarget, given: KubeObject): Admitted {
+export function admitBody(services: DecisionServices, ctx: RequestContext, target: RequestTarget, given: KubeObject): AdmittedBody {
   const { kind, subresource, namespace, name } = target;
-  const type = typeBelow(kind, subresource);
+  const type = subresourceBodyType(kind, subresource);
   const object = copyToEdit({ ...given, kind: type.kind, apiVersion: apiVersionOf(type) });
   ensureNamespace(object, kind, namespace);
-  foldOwnerReferences(object, ctx, false);
-  const body = services.admission.asks() ? trackUpdate(services, ctx, { kind: { ...kind, ...type }, subresource }, undefined, object) : object;
+  dedupOwnerReferences(object, ctx, false);
+  const body = services.admission.hasWebhooks() ? trackUpdate(services, ctx, { kind: { ...kind, ...type }, subresource }, undefined, object) : object;
   const attributes: AdmissionAttributes = { operation: "CREATE", kind, subresource, type, namespace, name, object: body, old: undefined };
   services.admission.admit(attributes, ctx, services);
   return { body, validate: () => services.admission.validate(attributes, ctx, services) };
@@ -41,8 +41,8 @@ export function admitBody(services: Deciding, ctx: RequestContext, target: Reque
 /** Admits a connection to what is behind an object, as for `kubectl exec`. Source: handlers.ConnectResource. */
 export async function admitConnection(services: Services, ctx: RequestContext, target: RequestTarget, options: object): Promise<void> {
   const { kind, subresource, namespace, name } = target;
-  const type = typeBelow(kind, subresource);
-  await decideUnstored(services, (deciding) => {
+  const type = subresourceBodyType(kind, subresource);
+  await decideWithoutWrite(services, (deciding) => {
     const object = { kind: type.kind, apiVersion: apiVersionOf(type), ...options } as KubeObject;
     const attributes: AdmissionAttributes = { operation: "CONNECT", kind, subresource, type, namespace, name, object, old: undefined };
     deciding.admission.admit(attributes, ctx, deciding);

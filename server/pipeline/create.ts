@@ -5,21 +5,21 @@ import { commit } from "./commit.js";
 import { PendingDecision } from "./deciding.js";
 import { wipeSystemFields } from "./metadata.js";
 import { createWithGeneratedName, generatedNameConflict } from "./names.js";
-import { describeNewObject, mutateNewObject, prepareNewObject, receiveNewObject, validateNewObject } from "./newobject.js";
-import { answerEntry, answerObject, resourceName } from "./objects.js";
-import { hookOf } from "./resources/types.js";
-import { answerReview } from "./review.js";
+import { newObjectAttributes, mutateNewObject, prepareNewObject, initializeNewObject, validateNewObject } from "./newobject.js";
+import { entryResponse, objectResponse, resourceName } from "./objects.js";
+import { getResourceHook } from "./resources/types.js";
+import { createReview } from "./review.js";
 import type { VerbResponse, RequestContext, Services, RequestTarget } from "./types.js";
-import { versionFault } from "./version.js";
+import { validateResourceVersion } from "./version.js";
 
 /** POST. `given` is decoded and has no defaults yet. */
 export async function create(services: Services, ctx: RequestContext, target: RequestTarget, given: KubeObject): Promise<VerbResponse> {
   const { kind } = target;
-  const hook = hookOf(services, kind);
+  const hook = getResourceHook(services, kind);
   if (hook?.create) return hook.create(wipeSystemFields(given, target), target, ctx, services);
-  if (hook?.answer) return answerReview(services, ctx, target, given, hook.answer);
+  if (hook?.answer) return createReview(services, ctx, target, given, hook.answer);
   const { name, generateName } = given.metadata;
-  if (!name && generateName) return createWithGeneratedName(services, kind, generateName, (drawn) => createNamed(services, ctx, target, given, drawn));
+  if (!name && generateName) return createWithGeneratedName(services, kind, generateName, (generatedName) => createNamed(services, ctx, target, given, generatedName));
   return createNamed(services, ctx, target, given, name || (kind.namelessGetsUid ? services.uid() : ""));
 }
 
@@ -27,34 +27,34 @@ export async function create(services: Services, ctx: RequestContext, target: Re
 async function createNamed(services: Services, ctx: RequestContext, target: RequestTarget, given: KubeObject, name: string): Promise<VerbResponse> {
   const { kind, namespace } = target;
   let key = storageKey(kind, namespace, name);
-  const done = await commit(
+  const result = await commit(
     services,
     ctx,
     kind,
     () => key,
-    (current, deciding) => {
-      const object = receiveNewObject(deciding, ctx, target, given);
-      const attributes = describeNewObject(target, object);
-      const isWritten = mutateNewObject(deciding, ctx, attributes);
-      prepareNewObject(deciding, ctx, target, object, name);
-      const verdict = validateNewObject(deciding, ctx, attributes, isWritten);
+    (current, attempt) => {
+      const object = initializeNewObject(attempt, ctx, target, given);
+      const attributes = newObjectAttributes(target, object);
+      const isMutated = mutateNewObject(attempt, ctx, attributes);
+      prepareNewObject(attempt, ctx, target, object, name);
+      const decision = validateNewObject(attempt, ctx, attributes, isMutated);
       // admission may have given it another name: then it is decided on what is there
-      const own = storageKey(kind, namespace, verdict.object.metadata.name ?? "");
+      const own = storageKey(kind, namespace, decision.object.metadata.name ?? "");
       if (own !== key)
         throw new PendingDecision(async () => {
           key = own;
         });
-      if (!ctx.dryRun) checkUnversioned(object);
-      if (current) throw existsError(kind, verdict.object, current);
-      return verdict;
+      if (!ctx.dryRun) checkNoResourceVersion(object);
+      if (current) throw existsError(kind, decision.object, current);
+      return decision;
     },
   );
-  return done.entry ? answerEntry(201, kind, done.entry) : answerObject(201, done.object);
+  return result.entry ? entryResponse(201, kind, result.entry) : objectResponse(201, result.object);
 }
 
 /** A text that is no version is passed over. Source: etcd3 store.Create. */
-function checkUnversioned({ metadata: { resourceVersion = "" } }: KubeObject): void {
-  if (versionFault(resourceVersion) === undefined && Number(resourceVersion) !== 0)
+function checkNoResourceVersion({ metadata: { resourceVersion = "" } }: KubeObject): void {
+  if (validateResourceVersion(resourceVersion) === undefined && Number(resourceVersion) !== 0)
     throw bareError("resourceVersion should not be set on objects to be created");
 }
 

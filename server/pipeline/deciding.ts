@@ -5,7 +5,7 @@
  */
 import type { WriteDecision, Draft, KeyValue, WriteOutcome } from "../../storage/store.js";
 import { timeout } from "../errors.js";
-import type { Deciding, ExternalQuestion, Services } from "./types.js";
+import type { DecisionServices, ExternalCall, Services } from "./types.js";
 
 /** What changes all the time may lead to new questions for ever. */
 const MAX_ATTEMPTS = 100;
@@ -19,7 +19,7 @@ export class PendingDecision {
 }
 
 /** Runs a decision, or a read, anew until it has all the answers that it needs. `outside`: see Services. */
-export async function whenAnswered<T>(run: () => T | Promise<T>, outside?: Services["outside"]): Promise<T> {
+export async function retryWhilePending<T>(run: () => T | Promise<T>, outside?: Services["outside"]): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await run();
@@ -35,15 +35,15 @@ export async function whenAnswered<T>(run: () => T | Promise<T>, outside?: Servi
 export function write(
   services: Services,
   key: () => string,
-  decide: (current: KeyValue | undefined, services: Deciding) => WriteDecision,
+  decide: (current: KeyValue | undefined, services: DecisionServices) => WriteDecision,
   canWait = false,
 ): Promise<WriteOutcome> {
-  const attempts = new Attempts(services);
-  return whenAnswered(() => services.store.write(key(), (current, draft) => decide(current, attempts.on(draft)), canWait), services.outside);
+  const attempts = new WriteAttempts(services);
+  return retryWhilePending(() => services.store.write(key(), (current, draft) => decide(current, attempts.on(draft)), canWait), services.outside);
 }
 
 /** Decides something that is not stored. */
-export async function decideUnstored<T>(services: Services, decide: (services: Deciding) => T): Promise<T> {
+export async function decideWithoutWrite<T>(services: Services, decide: (services: DecisionServices) => T): Promise<T> {
   let result: T | undefined;
   await write(
     services,
@@ -56,20 +56,20 @@ export async function decideUnstored<T>(services: Services, decide: (services: D
   return result as T;
 }
 
-type ExternalAnswer = { readonly value: unknown } | { readonly error: unknown };
+type ExternalResult = { readonly value: unknown } | { readonly error: unknown };
 
 /**
  * The decisions of one write. They have the time, the answers and all that is drawn in common: on the same state they come out the same, so what a webhook has
  * seen is what is stored.
  */
-class Attempts implements Deciding {
+class WriteAttempts implements DecisionServices {
   store!: Draft;
   readonly kinds: Services["kinds"];
   readonly admission: Services["admission"];
   readonly resources: Services["resources"];
   readonly authenticateToken: Services["authenticateToken"];
   readonly #services: Services;
-  #answers: Map<string, ExternalAnswer> | undefined;
+  #answers: Map<string, ExternalResult> | undefined;
   readonly #uids: string[] = [];
   readonly #randoms: number[] = [];
   #time: number | undefined;
@@ -112,23 +112,23 @@ class Attempts implements Deciding {
     return this.#randoms[this.#nextRandom++] as number;
   }
 
-  answers<T>(questions: readonly ExternalQuestion<T>[]): T[] {
+  answers<T>(calls: readonly ExternalCall<T>[]): T[] {
     this.#answers ??= new Map();
     const known = this.#answers;
-    const open = questions.filter(({ text }) => !known.has(text));
-    if (open.length) throw new PendingDecision(() => Promise.all(open.map((question) => ask(question, known))));
-    return questions.map(({ text }) => {
-      const answer = known.get(text) as ExternalAnswer;
+    const open = calls.filter(({ text }) => !known.has(text));
+    if (open.length) throw new PendingDecision(() => Promise.all(open.map((call) => runExternalCall(call, known))));
+    return calls.map(({ text }) => {
+      const answer = known.get(text) as ExternalResult;
       if ("error" in answer) throw answer.error;
       return answer.value as T;
     });
   }
 }
 
-async function ask(question: ExternalQuestion, answers: Map<string, ExternalAnswer>): Promise<void> {
-  const answer: ExternalAnswer = await question.ask().then(
+async function runExternalCall(call: ExternalCall, answers: Map<string, ExternalResult>): Promise<void> {
+  const answer: ExternalResult = await call.ask().then(
     (value) => ({ value }),
     (error: unknown) => ({ error }),
   );
-  answers.set(question.text, answer);
+  answers.set(call.text, answer);
 }

@@ -5,11 +5,11 @@ import type { KubeObject, ObjectMeta } from "../../kinds/object.js";
 import { conflict, notFound } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import { commit, type CommitDecision } from "./commit.js";
-import { decideUnstored, whenAnswered } from "./deciding.js";
-import { answerEntry, answerObject, canonicalOf, resourceName, sameContent, servedForm, timestamp } from "./objects.js";
+import { decideWithoutWrite, retryWhilePending } from "./deciding.js";
+import { entryResponse, objectResponse, canonicalize, resourceName, sameContent, toServedVersion, timestamp } from "./objects.js";
 import { readOne } from "./reading.js";
-import { hookOf } from "./resources/types.js";
-import type { VerbResponse, Deciding, RequestContext, Services, RequestTarget } from "./types.js";
+import { getResourceHook } from "./resources/types.js";
+import type { VerbResponse, DecisionServices, RequestContext, Services, RequestTarget } from "./types.js";
 
 /** metav1.DeleteOptions, decoded and validated. */
 export interface DeleteParameters {
@@ -24,7 +24,7 @@ const ORPHAN = "orphan";
 const FOREGROUND = "foregroundDeletion";
 
 /** How a deletion came about that is not that of an object by its name. */
-interface DeletionOf {
+interface DeletionOrigin {
   /** Of all that a selection finds: what goes is not named. */
   readonly collection?: true;
   /** Admission has been asked about what it is part of. */
@@ -35,11 +35,11 @@ interface DeletionOf {
 interface Deletion {
   readonly target: RequestTarget;
   readonly options: DeleteParameters;
-  readonly of: DeletionOf;
+  readonly of: DeletionOrigin;
 }
 
 /** What became of the object: gone, marked, or already on its way. */
-type Fate = "gone" | "marked" | "pending" | "zero-grace";
+type DeletionOutcome = "gone" | "marked" | "pending" | "zero-grace";
 
 /**
  * DELETE on one object. Source: registry.Store.Delete, rest.BeforeDelete. An object with finalizers, or with a grace period, is only marked; a grace period
@@ -51,16 +51,16 @@ export async function remove(
   ctx: RequestContext,
   target: RequestTarget,
   options: DeleteParameters,
-  of: DeletionOf = {},
+  of: DeletionOrigin = {},
 ): Promise<VerbResponse> {
-  if (!of.collection) hookOf(services, target.kind)?.guardDelete?.(target);
+  if (!of.collection) getResourceHook(services, target.kind)?.beforeDelete?.(target);
   // deletion looks at metadata only: it works on the stored form, whichever form was asked for
   const kind = storedKind(target.kind);
   warnOfPropagation(kind, ctx, options);
   if (!ctx.trusted && isConvertedOutside(target.kind)) await readOne(services, target, () => {});
   const key = storageKey(kind, target.namespace, target.name);
   const deletion: Deletion = { target, options, of };
-  let fate: Fate = "gone";
+  let fate: DeletionOutcome = "gone";
   const done = await commit(services, ctx, kind, key, (current, deciding) => {
     const [verdict, what] = decide(deciding, ctx, deletion, current);
     fate = what;
@@ -69,19 +69,19 @@ export async function remove(
   // a client that says orphanDependents=false is told whether the object is still there (handlers.DeleteResource)
   const later = options.orphanDependents === false ? 202 : 200;
   const after = async (object: KubeObject): Promise<void> => {
-    if (!ctx.dryRun) await hookOf(services, kind)?.afterDelete?.(object, ctx, services);
+    if (!ctx.dryRun) await getResourceHook(services, kind)?.afterDelete?.(object, ctx, services);
   };
   if (fate === "gone") {
     await after(done.object);
-    return answerDeletion(target.kind, done.object, 200);
+    return deletionResponse(target.kind, done.object, 200);
   }
-  if (fate === "pending") return answerDeletion(target.kind, done.object, later);
-  const shown = (): Promise<KubeObject> => decideUnstored(services, (deciding) => servedForm(target.kind, done.object, deciding));
+  if (fate === "pending") return deletionResponse(target.kind, done.object, later);
+  const shown = (): Promise<KubeObject> => decideWithoutWrite(services, (deciding) => toServedVersion(target.kind, done.object, deciding));
   if (fate === "marked") {
     const { entry } = done;
-    return entry ? whenAnswered(() => answerEntry(later, target.kind, entry)) : answerObject(later, await shown());
+    return entry ? retryWhilePending(() => entryResponse(later, target.kind, entry)) : objectResponse(later, await shown());
   }
-  if (ctx.dryRun) return answerObject(200, await shown());
+  if (ctx.dryRun) return objectResponse(200, await shown());
   const last = await commit(services, ctx, kind, key, (current, deciding) => {
     if (!current || current.metadata.uid !== done.object.metadata.uid) return { action: "none", object: done.object };
     // upstream asks again, about the object as it has been marked
@@ -89,7 +89,7 @@ export async function remove(
     return { action: "delete", object: current };
   });
   await after(last.object);
-  return answerDeletion(target.kind, last.object, 200);
+  return deletionResponse(target.kind, last.object, 200);
 }
 
 /** Says what becomes of dependents where the kind's answer surprises and the client did not ask. */
@@ -98,21 +98,21 @@ export function warnOfPropagation(kind: Kind, ctx: RequestContext, options: Dele
 }
 
 /** `object` is in its stored form. Source: registry.Store.finalizeDelete. */
-function answerDeletion(kind: Kind, object: KubeObject, code: VerbResponse["code"]): VerbResponse {
-  if (kind.returnDeletedObject) return answerObject(code, servedForm(kind, object));
+function deletionResponse(kind: Kind, object: KubeObject, code: VerbResponse["code"]): VerbResponse {
+  if (kind.returnDeletedObject) return objectResponse(code, toServedVersion(kind, object));
   const details = { name: object.metadata.name, ...(kind.group ? { group: kind.group } : {}), kind: kind.resource, uid: object.metadata.uid };
-  return answerObject(code, { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", details });
+  return objectResponse(code, { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", details });
 }
 
-function decide(services: Deciding, ctx: RequestContext, deletion: Deletion, current: KubeObject | undefined): [CommitDecision, Fate] {
+function decide(services: DecisionServices, ctx: RequestContext, deletion: Deletion, current: KubeObject | undefined): [CommitDecision, DeletionOutcome] {
   const { target, options } = deletion;
   const kind = storedKind(target.kind);
   if (!current) throw notFound(resourceName(target.kind), target.name);
   const mark = (object: KubeObject): CommitDecision => {
-    const next = canonicalOf(kind, object, current);
+    const next = canonicalize(kind, object, current);
     return sameContent(next, current) ? { action: "none", object: current } : { action: "put", object: next };
   };
-  const special = hookOf(services, kind)?.beginDelete?.(current, options, ctx, services);
+  const special = getResourceHook(services, kind)?.beginDelete?.(current, options, ctx, services);
   if (special) {
     if (special.put !== current) admit(services, ctx, deletion, special.options ?? options, current);
     return [mark(special.put), "marked"];
@@ -120,7 +120,7 @@ function decide(services: Deciding, ctx: RequestContext, deletion: Deletion, cur
   checkPreconditions(kind, current, options);
 
   const object: KubeObject = { kind: kind.kind, apiVersion: apiVersionOf(kind), ...current, metadata: { ...current.metadata } };
-  const grace = graceful(services, kind, object.metadata, object, options);
+  const grace = applyGracePeriod(services, kind, object.metadata, object, options);
   if (grace === "pending") return [{ action: "none", object: current }, "pending"];
   // the kind has a say in how long it takes, and writes it into the options
   const decided = grace !== undefined && !current.metadata.deletionTimestamp;
@@ -136,7 +136,7 @@ function decide(services: Deciding, ctx: RequestContext, deletion: Deletion, cur
 }
 
 /** `options` are shown to admission in place of the client's. */
-function admit(services: Deciding, ctx: RequestContext, { target, of }: Deletion, options: DeleteParameters, current: KubeObject): void {
+function admit(services: DecisionServices, ctx: RequestContext, { target, of }: Deletion, options: DeleteParameters, current: KubeObject): void {
   if (of.unadmitted) return;
   const { kind, namespace } = target;
   const attributes: AdmissionAttributes = {
@@ -148,7 +148,7 @@ function admit(services: Deciding, ctx: RequestContext, { target, of }: Deletion
     object: undefined,
     // made for those who look: most have nothing to say about deletions
     get old() {
-      return servedForm(kind, current, services);
+      return toServedVersion(kind, current, services);
     },
     options,
   };
@@ -172,7 +172,7 @@ export function checkPreconditions({ group, kind }: Kind, { metadata }: KubeObje
  * shorter grace
  * is under way. Source: rest.BeforeDelete.
  */
-function graceful(services: Deciding, kind: Kind, meta: ObjectMeta, object: KubeObject, options: DeleteParameters): number | undefined | "pending" {
+function applyGracePeriod(services: DecisionServices, kind: Kind, meta: ObjectMeta, object: KubeObject, options: DeleteParameters): number | undefined | "pending" {
   if (!kind.gracefulDeletion) return undefined;
   const requested = options.gracePeriodSeconds !== undefined && options.gracePeriodSeconds < 0 ? 1 : options.gracePeriodSeconds;
   if (meta.deletionTimestamp) {
@@ -198,7 +198,7 @@ function graceful(services: Deciding, kind: Kind, meta: ObjectMeta, object: Kube
 }
 
 /** Source: registry.markAsDeleting. */
-function markDeleting(services: Deciding, meta: ObjectMeta): void {
+function markDeleting(services: DecisionServices, meta: ObjectMeta): void {
   if (!meta.deletionTimestamp && meta.generation) meta.generation++;
   if (!meta.deletionTimestamp || Date.parse(meta.deletionTimestamp) > services.now()) meta.deletionTimestamp = timestamp(services.now());
   meta.deletionGracePeriodSeconds = 0;
@@ -207,8 +207,8 @@ function markDeleting(services: Deciding, meta: ObjectMeta): void {
 /** The garbage collector's finalizers as the options want them. Source: deletionFinalizersForGarbageCollection. */
 export function deletionFinalizers(kind: Pick<Kind, "defaultPropagation">, meta: ObjectMeta, options: DeleteParameters): string[] | undefined {
   const now = meta.finalizers ?? [];
-  const orphan = wants(options, "Orphan", now, ORPHAN, FOREGROUND) ?? kind.defaultPropagation === "orphan";
-  const foreground = options.orphanDependents === undefined && (wants(options, "Foreground", now, FOREGROUND, ORPHAN) ?? false);
+  const orphan = shouldSetFinalizer(options, "Orphan", now, ORPHAN, FOREGROUND) ?? kind.defaultPropagation === "orphan";
+  const foreground = options.orphanDependents === undefined && (shouldSetFinalizer(options, "Foreground", now, FOREGROUND, ORPHAN) ?? false);
   const rest = now.filter((f) => f !== ORPHAN && f !== FOREGROUND);
   if (orphan) rest.push(ORPHAN);
   if (foreground) rest.push(FOREGROUND);
@@ -217,7 +217,7 @@ export function deletionFinalizers(kind: Pick<Kind, "defaultPropagation">, meta:
 }
 
 /** Explicit options first, then what an earlier delete left on the object. Undefined when neither speaks. */
-function wants(options: DeleteParameters, policy: string, finalizers: readonly string[], mine: string, other: string): boolean | undefined {
+function shouldSetFinalizer(options: DeleteParameters, policy: string, finalizers: readonly string[], mine: string, other: string): boolean | undefined {
   if (options.orphanDependents !== undefined) return policy === "Orphan" ? options.orphanDependents : false;
   if (options.propagationPolicy) return options.propagationPolicy === policy;
   for (const f of finalizers) {

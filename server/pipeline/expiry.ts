@@ -1,10 +1,10 @@
 import { type Kind, storagePrefix } from "../../kinds/kind.js";
-import { pagesOf } from "../../storage/pages.js";
+import { listPages } from "../../storage/pages.js";
 import type { KeyValue } from "../../storage/store.js";
-import { forEachInShares } from "../laterturn.js";
-import { readWrittenObject, encodeAt, objectOf } from "./objects.js";
+import { forEachYielding } from "../laterturn.js";
+import { readWrittenObject, encodeAt, decodeEntry } from "./objects.js";
 import type { Services } from "./types.js";
-import { type InLine, WaitingLine } from "./waitingline.js";
+import { type ExpiryItem, ExpiryQueue } from "./waitingline.js";
 
 /** The part of a clock that expiry needs. */
 export interface ExpiryClock {
@@ -28,11 +28,11 @@ interface ExpiryOptions {
 const HOUR = 3_600_000;
 
 /** The number of removed entries in the queue after which it is cleaned up. */
-const GONE = 1000;
+const CLEANUP_THRESHOLD = 1000;
 /** The number of Events that are removed at a time. After a pause of an hour, all are due. */
-const AT_ONCE = 512;
+const DELETE_BATCH_SIZE = 512;
 /** The number of Events that are read or sorted in one step. */
-const STEP = 1024;
+const SCAN_BATCH_SIZE = 1024;
 
 /**
  * Removes Events one hour after their last write, as etcd does with the API server's lease. For Events that exist at the start, the newest time in the object
@@ -45,21 +45,21 @@ export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, sort
   const prefix = storagePrefix(kind);
   const began = clock.now();
   /** The Events from before the start; undefined until they are in their order. */
-  let earlier: WaitingLine | undefined;
+  let earlier: ExpiryQueue | undefined;
   // in the order of writes; an Event that was written again is added again
-  const line = new WaitingLine();
+  const line = new ExpiryQueue();
   let timer: unknown;
   let isDropping = false;
   let stopped = false;
 
   /** Events from before the start are read only when it is their turn, because there may be thousands. */
-  const dueOf = ({ key, due }: InLine): number => {
+  const dueOf = ({ key, due }: ExpiryItem): number => {
     if (!Number.isNaN(due)) return due;
     const entry = services.store.get(key);
     return Math.min(entry ? writtenAt(entry, kind) : began, began) + ttlMs;
   };
   const isLive = (key: string, revision: number): boolean => services.store.get(key)?.revision === revision;
-  const front = (): WaitingLine | undefined => (earlier?.length === 0 ? line : earlier);
+  const front = (): ExpiryQueue | undefined => (earlier?.length === 0 ? line : earlier);
   const arm = (): void => {
     if (timer !== undefined || isDropping || stopped) return;
     const first = front()?.first;
@@ -72,26 +72,26 @@ export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, sort
     timer = undefined;
     if (stopped) return;
     const drops: Promise<void>[] = [];
-    for (let event = front()?.first; event && drops.length < AT_ONCE; event = front()?.first) {
+    for (let event = front()?.first; event && drops.length < DELETE_BATCH_SIZE; event = front()?.first) {
       if (dueOf(event) > clock.now()) break;
       front()?.shift();
-      if (isLive(event.key, event.revision)) drops.push(drop(services, kind, event.key, event.revision).catch(failed));
+      if (isLive(event.key, event.revision)) drops.push(deleteIfUnchanged(services, kind, event.key, event.revision).catch(failed));
     }
-    isDropping = drops.length === AT_ONCE;
+    isDropping = drops.length === DELETE_BATCH_SIZE;
     if (isDropping) Promise.all(drops).then(expire).catch(failed);
     else arm();
   };
 
   const after = services.store.revision;
-  const filled = new WaitingLine();
-  const steps = lineUp(services.store, prefix, after, filled);
+  const filled = new ExpiryQueue();
+  const steps = enqueueExisting(services.store, prefix, after, filled);
   const begin = (): void => {
     earlier = filled;
     arm();
   };
   if (services.store.count(prefix) > sortedAtOnce)
     Promise.resolve(sortsAfter)
-      .then(() => forEachInShares(steps, () => {}))
+      .then(() => forEachYielding(steps, () => {}))
       .then(begin)
       .catch(failed);
   else {
@@ -104,7 +104,7 @@ export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, sort
     onEvents(events) {
       const due = clock.now() + ttlMs;
       for (const { type, key, revision } of events) if (type === "put") line.add({ key, revision, due });
-      if (line.length > GONE + 2 * services.store.count(prefix)) line.tidy(isLive);
+      if (line.length > CLEANUP_THRESHOLD + 2 * services.store.count(prefix)) line.tidy(isLive);
       arm();
     },
   });
@@ -119,12 +119,12 @@ export function startEventExpiry(services: Services, { clock, ttlMs = HOUR, sort
 }
 
 /** Adds the entries up to a revision to a line, the oldest first. It pauses after each step. */
-function* lineUp(store: Services["store"], prefix: string, upTo: number, line: WaitingLine): Generator<void, void> {
-  const byAge = new Map<number, InLine[]>();
-  for (const entries of pagesOf(store, prefix, STEP)) {
+function* enqueueExisting(store: Services["store"], prefix: string, upTo: number, line: ExpiryQueue): Generator<void, void> {
+  const byAge = new Map<number, ExpiryItem[]>();
+  for (const entries of listPages(store, prefix, SCAN_BATCH_SIZE)) {
     for (const { key, revision } of entries) {
       if (revision > upTo) continue;
-      const age = Math.floor(revision / STEP);
+      const age = Math.floor(revision / SCAN_BATCH_SIZE);
       if (!byAge.has(age)) byAge.set(age, []);
       byAge.get(age)?.push({ key, revision, due: Number.NaN });
     }
@@ -137,9 +137,9 @@ function* lineUp(store: Services["store"], prefix: string, upTo: number, line: W
 }
 
 /** Deletes the Event, unless it was written again. */
-async function drop(services: Services, kind: Kind, key: string, revision: number): Promise<void> {
+async function deleteIfUnchanged(services: Services, kind: Kind, key: string, revision: number): Promise<void> {
   await services.store.write(key, (entry) =>
-    entry?.revision === revision ? { action: "delete", encode: (at) => encodeAt(objectOf(entry, kind), at) } : { action: "none" },
+    entry?.revision === revision ? { action: "delete", encode: (at) => encodeAt(decodeEntry(entry, kind), at) } : { action: "none" },
   );
 }
 

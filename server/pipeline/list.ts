@@ -4,11 +4,11 @@ import { DecodeError } from "../codec/errors.js";
 import { parseJson } from "../codec/json.js";
 import { badRequest, expired, tooLargeResourceVersion } from "../errors.js";
 import { listComputed } from "./computed.js";
-import { entryOf, isServedAsStored, needAll, objectOf } from "./objects.js";
+import { toServedEntry, isServedAsStored, ensureConverted, decodeEntry } from "./objects.js";
 import { jsonKind } from "../../kinds/gofmt.js";
 import { EVERYTHING, type Selection } from "./selection.js";
 import type { Services } from "./types.js";
-import { parseVersion } from "./version.js";
+import { parseResourceVersion } from "./version.js";
 
 /** The parameters of a list, as they stand in the URL. */
 export interface ListParameters {
@@ -17,7 +17,7 @@ export interface ListParameters {
   readonly resourceVersion: string;
   readonly resourceVersionMatch: string;
 }
-export const PLAIN_LIST: ListParameters = { limit: 0, continue: "", resourceVersion: "", resourceVersionMatch: "" };
+export const DEFAULT_LIST_PARAMETERS: ListParameters = { limit: 0, continue: "", resourceVersion: "", resourceVersionMatch: "" };
 
 /** A page of a list. */
 export interface ListPage {
@@ -35,7 +35,7 @@ export interface ListPage {
  * or a
  * version with a limit, reads that very state; a continue token reads the state its first page read. Source: etcd3 store.GetList, storage.ListOptions.
  */
-export function list(services: Services, kind: Kind, namespace: string, parameters: ListParameters = PLAIN_LIST, selection: Selection = EVERYTHING): ListPage {
+export function list(services: Services, kind: Kind, namespace: string, parameters: ListParameters = DEFAULT_LIST_PARAMETERS, selection: Selection = EVERYTHING): ListPage {
   if (kind.computed) return listComputed(services, kind, namespace, selection);
   const prefix = storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "");
   const { store } = services;
@@ -51,14 +51,14 @@ export function list(services: Services, kind: Kind, namespace: string, paramete
     from = prefix + token.start;
     at = token.rv > 0 ? token.rv : undefined;
   }
-  const version = parseVersion(parameters.resourceVersion, (why) => badRequest(`invalid resource version: ${why}`));
+  const version = parseResourceVersion(parameters.resourceVersion, (why) => badRequest(`invalid resource version: ${why}`));
   if (from === undefined && version > 0) {
     if (version > store.revision) throw tooLargeResourceVersion(BigInt(parameters.resourceVersion), store.revision);
     const exact = parameters.resourceVersionMatch === "Exact" || (parameters.resourceVersionMatch === "" && limit > 0 && single === undefined);
     if (exact) at = version;
   }
   try {
-    return single === undefined ? page(services, kind, prefix, { from, limit, at }, selection) : onlyOne(services, kind, single, at, selection);
+    return single === undefined ? listPage(services, kind, prefix, { from, limit, at }, selection) : listSingle(services, kind, single, at, selection);
   } catch (error) {
     if (error instanceof FutureRevisionError) throw tooLargeResourceVersion(error.requested, error.current);
     if (!(error instanceof CompactedError)) throw error;
@@ -78,10 +78,10 @@ function singleKey(kind: Kind, namespace: string, name: string | undefined): str
   return unfit ? undefined : storageKey(kind, namespace, name);
 }
 
-function onlyOne({ store }: Services, kind: Kind, key: string, at: number | undefined, selection: Selection): ListPage {
+function listSingle({ store }: Services, kind: Kind, key: string, at: number | undefined, selection: Selection): ListPage {
   const result = store.list(key, { at, limit: 1 });
-  const entries = result.entries.filter((entry) => entry.key === key && selection.matches(objectOf(entry, kind)));
-  return { kind, entries: entries.map((entry) => entryOf(entry, kind)), resourceVersion: String(result.revision), continue: "" };
+  const entries = result.entries.filter((entry) => entry.key === key && selection.matches(decodeEntry(entry, kind)));
+  return { kind, entries: entries.map((entry) => toServedEntry(entry, kind)), resourceVersion: String(result.revision), continue: "" };
 }
 
 interface ListRange {
@@ -90,11 +90,11 @@ interface ListRange {
   readonly at: number | undefined;
 }
 
-function page(services: Services, kind: Kind, prefix: string, range: ListRange, selection: Selection): ListPage {
+function listPage(services: Services, kind: Kind, prefix: string, range: ListRange, selection: Selection): ListPage {
   const { store } = services;
   if (selection.everything) {
     const result = store.list(prefix, { from: range.from, limit: range.limit || undefined, at: range.at });
-    needAll(result.entries, kind);
+    ensureConverted(result.entries, kind);
     const hasMore = range.limit > 0 && result.remaining > 0;
     const found = finish(kind, prefix, result.entries, result, hasMore);
     return hasMore ? { ...found, remainingItemCount: result.remaining } : found;
@@ -102,9 +102,9 @@ function page(services: Services, kind: Kind, prefix: string, range: ListRange, 
   // a selective page is filled from as many stored keys as it takes; whether more follow is a question of keys, not of matches
   const picked: KeyValue[] = [];
   const result = store.list(prefix, { from: range.from, at: range.at });
-  needAll(result.entries, kind);
+  ensureConverted(result.entries, kind);
   for (const [i, entry] of result.entries.entries()) {
-    if (!selection.matches(objectOf(entry, kind))) continue;
+    if (!selection.matches(decodeEntry(entry, kind))) continue;
     picked.push(entry);
     if (picked.length === range.limit) return finish(kind, prefix, picked, result, i + 1 < result.entries.length);
   }
@@ -115,7 +115,7 @@ function finish(kind: Kind, prefix: string, entries: readonly KeyValue[], result
   const last = entries.at(-1);
   return {
     kind,
-    entries: isServedAsStored(kind) ? entries : entries.map((entry) => entryOf(entry, kind)),
+    entries: isServedAsStored(kind) ? entries : entries.map((entry) => toServedEntry(entry, kind)),
     resourceVersion: String(result.revision),
     continue: hasMore && last ? encodeContinue(nextStart(kind, prefix, last), result.revision) : "",
   };

@@ -4,14 +4,14 @@ import { knownIn } from "../../kinds/releases/rules.js";
 import { isRetiredForm } from "../../kinds/retired.js";
 import { DecodeError } from "../codec/errors.js";
 import { bareError } from "../errors.js";
-import { canonicalOf, timestamp } from "./objects.js";
-import { convertedFor } from "./outside.js";
-import { defaultManager, typeOf, updateManagedFields, type WriteContext } from "./patch/apply/index.js";
-import { fieldRulesOf } from "./strategy.js";
-import type { Deciding, ReadServices, RequestContext, RequestTarget } from "./types.js";
+import { canonicalize, timestamp } from "./objects.js";
+import { convertInDecision } from "./outside.js";
+import { defaultManager, getMergeType, updateManagedFields, type WriteContext } from "./patch/apply/index.js";
+import { getFieldRules } from "./strategy.js";
+import type { DecisionServices, ReadServices, RequestContext, RequestTarget } from "./types.js";
 
 /** The manager a request writes as: the `fieldManager` parameter, else the head of the user agent. */
-export const managerOf = (ctx: RequestContext): string => ctx.fieldManager || defaultManager(ctx.userAgent);
+export const getFieldManager = (ctx: RequestContext): string => ctx.fieldManager || defaultManager(ctx.userAgent);
 
 /** `apps/v1, Kind=Deployment`, as Go prints a GroupVersionKind. */
 export const printKind = (kind: Kind): string => `${kind.group}/${kind.version}, Kind=${kind.kind}`;
@@ -19,7 +19,7 @@ export const printKind = (kind: Kind): string => `${kind.group}/${kind.version},
 /** What is applied may hold values of the wrong type; here is where it is read first. Source: Scheme.unstructuredToTyped by way of merge.Updater. */
 function readApplied(kind: Kind, object: KubeObject): KubeObject {
   try {
-    return canonicalOf(kind, object);
+    return canonicalize(kind, object);
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     throw bareError(`failed to convert new object: unable to convert unstructured object to ${printKind(kind)}: ${error.message}`);
@@ -27,7 +27,7 @@ function readApplied(kind: Kind, object: KubeObject): KubeObject {
 }
 
 /** How managers that wrote another form of the kind see a write. Source: managedfields versionConverter. */
-export function conversionOf(services: ReadServices | Deciding, kind: Kind): Pick<WriteContext, "convert" | "isForm"> {
+export function createVersionConverter(services: ReadServices | DecisionServices, kind: Kind): Pick<WriteContext, "convert" | "isForm"> {
   const { kinds } = services;
   // a form that is no longer served has the fields of the one that is
   const isForm = (apiVersion: string): boolean => isRetiredForm(kind, apiVersion);
@@ -40,12 +40,12 @@ export function conversionOf(services: ReadServices | Deciding, kind: Kind): Pic
       // removed
       if (!form && kind.versions) throw bareError(`request to convert CR to an invalid group/version: ${apiVersion}`);
       if (!form) return undefined;
-      const type = typeOf(form.schema);
-      if (kind.schema.builtIn) return { type, object: canonicalOf(form, convert(readApplied(kind, object), kind, form)) };
+      const type = getMergeType(form.schema);
+      if (kind.schema.builtIn) return { type, object: canonicalize(form, convert(readApplied(kind, object), kind, form)) };
       // custom objects can come in any version, and keep all their fields: the caller finds those that do not fit the schema
       if (object.apiVersion === apiVersion) return { type, object };
       const own = { apiVersion: apiVersionOf(kind), kind: kind.kind, ...object };
-      return { type, object: "answers" in services && isConvertedOutside(kind) ? convertedFor(services, own, form) : { ...own, apiVersion } };
+      return { type, object: "answers" in services && isConvertedOutside(kind) ? convertInDecision(services, own, form) : { ...own, apiVersion } };
     },
   };
 }
@@ -58,14 +58,14 @@ export function trackUpdate(
   live: KubeObject | undefined,
   next: KubeObject,
 ): KubeObject {
-  const { resetFields, onlyFields } = fieldRulesOf(kind, subresource);
-  const { convert, isForm } = conversionOf(services, kind);
+  const { resetFields, onlyFields } = getFieldRules(kind, subresource);
+  const { convert, isForm } = createVersionConverter(services, kind);
   return updateManagedFields({
     schema: kind.schema,
     live,
     // the cluster's own controllers write what the newest version has
     next: knownIn(services.kinds.release, kind.schema, next).object,
-    manager: managerOf(ctx),
+    manager: getFieldManager(ctx),
     subresource,
     apiVersion: apiVersionOf(kind),
     nowIso: timestamp(services.now()),

@@ -27,13 +27,13 @@ export function ensureNamespace(object: KubeObject, kind: Kind, namespace: strin
 
 /** The body's name must be the URL's, and so must its namespace. Source: handlers.checkName. */
 export function checkName(object: KubeObject, target: RequestTarget): void {
-  checkNameAlone(object, target);
+  checkNameOnly(object, target);
   const { namespace } = object.metadata;
   if (target.namespace && namespace && namespace !== target.namespace)
     throw badRequest(`the namespace of the object (${namespace}) does not match the namespace on the request (${target.namespace})`);
 }
 
-export function checkNameAlone({ metadata: { name } }: KubeObject, target: RequestTarget): void {
+export function checkNameOnly({ metadata: { name } }: KubeObject, target: RequestTarget): void {
   if (!name) throw badRequest(`the name of the object (${target.name} based on URL) was undeterminable: name must be provided`);
   if (name !== target.name) throw badRequest(`the name of the object (${name}) does not match the name on the URL (${target.name})`);
 }
@@ -45,7 +45,7 @@ export function setTypeMeta(object: KubeObject, kind: Kind): void {
 }
 
 /** Folds equal ownerReferences, with upstream's warning. Source: handlers.dedupOwnerReferencesAndAddWarning. */
-export function foldOwnerReferences(object: KubeObject, ctx: RequestContext, afterAdmission: boolean): void {
+export function dedupOwnerReferences(object: KubeObject, ctx: RequestContext, afterAdmission: boolean): void {
   const refs = object.metadata.ownerReferences;
   if (!refs || refs.length < 2) return;
   const kept = new Map<string, OwnerReference>();

@@ -4,15 +4,15 @@ import { errorsIn, warningsIn } from "../../kinds/releases/findings.js";
 import { dropDisabledFields } from "../../kinds/releases/rules.js";
 import { bareError, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../errors.js";
 import type { AdmissionAttributes, ObjectType } from "./admission/types.js";
-import { type Committed, commit, commitAlong, type CommitDecision } from "./commit.js";
+import { type CommitResult, commit, commitInTransaction, type CommitDecision } from "./commit.js";
 import { createByUpdate } from "./createbyupdate.js";
-import { ensureNamespace, foldOwnerReferences, setTypeMeta } from "./metadata.js";
-import { answerEntry, answerObject, canonicalOf, invalidKind, knownOf, resourceName, sameContent } from "./objects.js";
+import { ensureNamespace, dedupOwnerReferences, setTypeMeta } from "./metadata.js";
+import { entryResponse, objectResponse, canonicalize, invalidKind, pruneUnknownFields, resourceName, sameContent } from "./objects.js";
 import { ignoreTimestamps } from "./patch/apply/index.js";
-import { hookOf } from "./resources/types.js";
-import { prepareForUpdate, validateUpdate, viewOf } from "./strategy.js";
-import type { VerbResponse, Deciding, RequestContext, Services, RequestTarget } from "./types.js";
-import { versionFault } from "./version.js";
+import { getResourceHook } from "./resources/types.js";
+import { prepareForUpdate, validateUpdate, getSubresourceView } from "./strategy.js";
+import type { VerbResponse, DecisionServices, RequestContext, Services, RequestTarget } from "./types.js";
+import { validateResourceVersion } from "./version.js";
 
 /** How a write gets from the object that is there to the one that shall be. */
 export interface ObjectChange {
@@ -20,13 +20,13 @@ export interface ObjectChange {
    * The new object, which will be edited, with its managedFields already up to date; a new one for each decision. `current` is shared and must not be written
    * into; it is undefined when nothing is there and `allowCreate` holds.
    */
-  transform(current: KubeObject | undefined, services: Deciding): KubeObject;
+  transform(current: KubeObject | undefined, services: DecisionServices): KubeObject;
   /** A missing name is created. */
   readonly allowCreate: boolean;
   /** The uid the body names, if it names one: another uid is a conflict (PUT only). */
   readonly uid?: string;
   /** What admission is shown of an object where that is a type of its own, as a Scale is. Then `transform` has the new one admitted before it is written into the object. */
-  readonly shown?: { readonly type: ObjectType; of(object: KubeObject): KubeObject };
+  readonly admissionView?: { readonly type: ObjectType; of(object: KubeObject): KubeObject };
 }
 
 /**
@@ -38,19 +38,19 @@ export interface ObjectChange {
 export async function mutate(services: Services, ctx: RequestContext, target: RequestTarget, change: ObjectChange): Promise<VerbResponse> {
   const { kind } = target;
   const key = storageKey(kind, target.namespace, target.name);
-  const done: Committed = await commit(services, ctx, kind, key, (current, deciding) => decide(deciding, ctx, target, change, current));
-  if (done.action === "delete" && !ctx.dryRun) await hookOf(services, kind)?.afterDelete?.(done.object, ctx, services);
-  const code = done.created && done.action === "put" ? 201 : 200;
-  return done.entry && done.action !== "delete" ? answerEntry(code, kind, done.entry) : answerObject(code, done.object);
+  const result: CommitResult = await commit(services, ctx, kind, key, (current, attempt) => decide(attempt, ctx, target, change, current));
+  if (result.action === "delete" && !ctx.dryRun) await getResourceHook(services, kind)?.afterDelete?.(result.object, ctx, services);
+  const code = result.created && result.action === "put" ? 201 : 200;
+  return result.entry && result.action !== "delete" ? entryResponse(code, kind, result.entry) : objectResponse(code, result.object);
 }
 
 /** The same as part of another write: stored with it or not at all, and admitted, prepared and validated all the same. */
-export function mutateAlong(services: Deciding, ctx: RequestContext, target: RequestTarget, change: ObjectChange): void {
+export function mutateInTransaction(services: DecisionServices, ctx: RequestContext, target: RequestTarget, change: ObjectChange): void {
   const key = storageKey(target.kind, target.namespace, target.name);
-  commitAlong(services, target.kind, key, (current) => decide(services, ctx, target, change, current));
+  commitInTransaction(services, target.kind, key, (current) => decide(services, ctx, target, change, current));
 }
 
-function decide(services: Deciding, ctx: RequestContext, target: RequestTarget, change: ObjectChange, current: KubeObject | undefined): CommitDecision {
+function decide(services: DecisionServices, ctx: RequestContext, target: RequestTarget, change: ObjectChange, current: KubeObject | undefined): CommitDecision {
   const { kind, subresource } = target;
   if (!current) {
     if (!change.allowCreate) throw notFound(resourceName(kind), target.name);
@@ -60,28 +60,28 @@ function decide(services: Deciding, ctx: RequestContext, target: RequestTarget, 
     return createByUpdate(services, ctx, target, object);
   }
   if (change.uid && change.uid !== current.metadata.uid) throw uidPrecondition(target, ctx.dryRun, change.uid, current);
-  const hook = hookOf(services, kind);
-  const found = hook?.found?.(current) ?? current;
+  const hook = getResourceHook(services, kind);
+  const found = hook?.restoreHiddenFields?.(current) ?? current;
   const object = change.transform(found, services);
   if (object === found) return { action: "none", object: current };
   setTypeMeta(object, kind);
 
-  const { shown } = change;
+  const { admissionView } = change;
   const attributes: AdmissionAttributes = { operation: "UPDATE", kind, subresource, namespace: target.namespace, name: target.name, object, old: current };
-  const isWritten = !shown && services.admission.admit(attributes, ctx, services);
-  foldOwnerReferences(object, ctx, true);
-  hook?.guardUpdate?.(object, current, target, ctx, services);
+  const isMutated = !admissionView && services.admission.admit(attributes, ctx, services);
+  dedupOwnerReferences(object, ctx, true);
+  hook?.authorizeUpdate?.(object, current, target, ctx, services);
   checkVersion(target, object, current);
   hook?.beginUpdate?.(object, current, subresource, ctx, services);
   const next = beforeUpdate(services, ctx, target, object, current);
-  const seen = shown ? { type: shown.type, object: shown.of(next), old: shown.of(current) } : { object: next };
-  services.admission.validate({ ...attributes, ...seen }, ctx, services);
+  const viewAttributes = admissionView ? { type: admissionView.type, object: admissionView.of(next), old: admissionView.of(current) } : { object: next };
+  services.admission.validate({ ...attributes, ...viewAttributes }, ctx, services);
 
-  if (vanishes(next, current) && (hook?.mayVanish?.(next) ?? true)) {
+  if (shouldDeleteDuringUpdate(next, current) && (hook?.canDelete?.(next) ?? true)) {
     // what goes is what was stored; the client is shown what it sent
     return { action: "delete", object: current, answer: next };
   }
-  if (!sameContent(next, current)) return { action: "put", object: isWritten ? knownOf(kind, next) : next };
+  if (!sameContent(next, current)) return { action: "put", object: isMutated ? pruneUnknownFields(kind, next) : next };
   // a custom object may be stored otherwise than it is read; then it is stored anew
   return { action: kind.schema.builtIn ? "none" : "put", object: current };
 }
@@ -99,8 +99,8 @@ function uidPrecondition(target: RequestTarget, dryRun: boolean, wanted: string,
 function checkVersion(target: RequestTarget, object: KubeObject, current: KubeObject): void {
   const { kind } = target;
   const version = object.metadata.resourceVersion ?? "";
-  const fault = version === "" ? undefined : versionFault(version);
-  if (fault !== undefined) throw bareError(fault);
+  const versionError = version === "" ? undefined : validateResourceVersion(version);
+  if (versionError !== undefined) throw bareError(versionError);
   if (version === "" || /^0+$/.test(version)) {
     if (kind.allowUnconditionalUpdate === false)
       throw invalid({ group: kind.group, kind: kind.resource }, target.name, [
@@ -113,7 +113,7 @@ function checkVersion(target: RequestTarget, object: KubeObject, current: KubeOb
   if (Number(version) !== Number(current.metadata.resourceVersion)) throw conflict(resourceName(kind), target.name, OPTIMISTIC_LOCK);
 }
 
-function beforeUpdate(services: Deciding, ctx: RequestContext, target: RequestTarget, object: KubeObject, current: KubeObject): KubeObject {
+function beforeUpdate(services: DecisionServices, ctx: RequestContext, target: RequestTarget, object: KubeObject, current: KubeObject): KubeObject {
   const { kind, subresource } = target;
   ensureNamespace(object, kind, target.namespace);
   const { release } = services.kinds;
@@ -127,20 +127,20 @@ function beforeUpdate(services: Deciding, ctx: RequestContext, target: RequestTa
   if (!ctx.dryRun) meta.selfLink = undefined;
   if (old.deletionTimestamp) meta.deletionTimestamp = old.deletionTimestamp;
   meta.deletionGracePeriodSeconds ??= old.deletionGracePeriodSeconds;
-  const findings = hookOf(services, kind)?.findings?.(object, current, target, ctx, services);
-  const errors = errorsIn(release, kind, validateUpdate(kind, subresource, object, current, findings), object, current);
+  const hookErrors = getResourceHook(services, kind)?.validate?.(object, current, target, ctx, services);
+  const errors = errorsIn(release, kind, validateUpdate(kind, subresource, object, current, hookErrors), object, current);
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
-  const view = subresource ? viewOf(kind, subresource) : undefined;
+  const view = subresource ? getSubresourceView(kind, subresource) : undefined;
   // the cluster's own components ignore warnings
   const warnings = ctx.trusted ? undefined : view ? view.warningsOnUpdate?.(object, current) : kind.warnings?.(object, current);
   for (const warning of warningsIn(release, warnings ?? [])) ctx.warn(warning);
-  const next = canonicalOf(kind, object, current);
+  const next = canonicalize(kind, object, current);
   next.metadata.resourceVersion = current.metadata.resourceVersion;
   return ignoreTimestamps(current, next);
 }
 
 /** The deletion that was held up may finish. Source: registry.ShouldDeleteDuringUpdate. */
-function vanishes(next: KubeObject, current: KubeObject): boolean {
+function shouldDeleteDuringUpdate(next: KubeObject, current: KubeObject): boolean {
   if ((next.metadata.finalizers?.length ?? 0) > 0 || !current.metadata.deletionTimestamp) return false;
   return (current.metadata.deletionGracePeriodSeconds ?? 0) === 0;
 }

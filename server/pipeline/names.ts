@@ -1,6 +1,6 @@
 import { quote } from "../../apimachinery/field.js";
 import type { Kind } from "../../kinds/kind.js";
-import { type ApiError, custom, isAlreadyExists, qualified } from "../errors.js";
+import { type ApiError, customError, isAlreadyExists, qualifiedResource } from "../errors.js";
 import { resourceName } from "./objects.js";
 import type { VerbResponse, Services } from "./types.js";
 
@@ -40,7 +40,7 @@ export async function createWithGeneratedName(
 /** Source: errors.NewGenerateNameConflict. */
 export function generatedNameConflict(kind: Kind, error: ApiError): ApiError {
   const name = error.status.details?.name ?? "";
-  const message = `${qualified(resourceName(kind))} ${quote(name)} already exists, the server was not able to generate a unique name for the object`;
+  const message = `${qualifiedResource(resourceName(kind))} ${quote(name)} already exists, the server was not able to generate a unique name for the object`;
   const group = kind.group ? { group: kind.group } : {};
-  return custom(409, "AlreadyExists", message, { name, ...group, kind: kind.resource, retryAfterSeconds: 1 });
+  return customError(409, "AlreadyExists", message, { name, ...group, kind: kind.resource, retryAfterSeconds: 1 });
 }

@@ -7,44 +7,44 @@ import { invalid } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import type { CommitDecision } from "./commit.js";
 import { trackUpdate } from "./managed.js";
-import { ensureNamespace, foldOwnerReferences, setTypeMeta, wipeSystemFields } from "./metadata.js";
-import { canonicalOf, invalidKind, knownOf, timestamp } from "./objects.js";
-import { hookOf } from "./resources/types.js";
+import { ensureNamespace, dedupOwnerReferences, setTypeMeta, wipeSystemFields } from "./metadata.js";
+import { canonicalize, invalidKind, pruneUnknownFields, timestamp } from "./objects.js";
+import { getResourceHook } from "./resources/types.js";
 import { prepareForCreate, validateCreate } from "./strategy.js";
-import type { Deciding, RequestContext, RequestTarget } from "./types.js";
+import type { DecisionServices, RequestContext, RequestTarget } from "./types.js";
 
 interface NewObjectAttributes extends AdmissionAttributes {
   readonly object: KubeObject;
 }
 
 /** Makes of a POST's body an object to be edited, with defaults and managed fields. */
-export function receiveNewObject(services: Deciding, ctx: RequestContext, target: RequestTarget, given: KubeObject): KubeObject {
+export function initializeNewObject(services: DecisionServices, ctx: RequestContext, target: RequestTarget, given: KubeObject): KubeObject {
   const { kind } = target;
   const object = wipeSystemFields(given, target);
   setTypeMeta(object, kind);
   kind.defaults?.(object);
-  foldOwnerReferences(object, ctx, false);
+  dedupOwnerReferences(object, ctx, false);
   return trackUpdate(services, ctx, { kind, subresource: "" }, undefined, object);
 }
 
 /** Describes a new object for admission. A name that is yet to be generated shows as its prefix. Source: admission.extractResourceName. */
-export function describeNewObject({ kind, namespace }: RequestTarget, object: KubeObject): NewObjectAttributes {
+export function newObjectAttributes({ kind, namespace }: RequestTarget, object: KubeObject): NewObjectAttributes {
   const name = object.metadata.name || (object.metadata.generateName ?? "");
   return { operation: "CREATE", kind, subresource: "", namespace, name, object, old: undefined };
 }
 
 /** Runs mutating admission. Returns whether it has written into the object. */
-export function mutateNewObject(services: Deciding, ctx: RequestContext, attributes: NewObjectAttributes): boolean {
-  const isWritten = services.admission.admit(attributes, ctx, services);
-  foldOwnerReferences(attributes.object, ctx, true);
-  return isWritten;
+export function mutateNewObject(services: DecisionServices, ctx: RequestContext, attributes: NewObjectAttributes): boolean {
+  const isMutated = services.admission.admit(attributes, ctx, services);
+  dedupOwnerReferences(attributes.object, ctx, true);
+  return isMutated;
 }
 
 /** Allocates, prepares and validates. `name` is for an object that has none of its own. */
-export function prepareNewObject(services: Deciding, ctx: RequestContext, target: RequestTarget, object: KubeObject, name: string): void {
+export function prepareNewObject(services: DecisionServices, ctx: RequestContext, target: RequestTarget, object: KubeObject, name: string): void {
   const { kind } = target;
-  const hook = hookOf(services, kind);
-  hook?.guardCreate?.(object, target, ctx, services);
+  const hook = getResourceHook(services, kind);
+  hook?.authorizeCreate?.(object, target, ctx, services);
   ensureNamespace(object, kind, target.namespace);
   const meta = object.metadata;
   meta.creationTimestamp = timestamp(services.now());
@@ -55,22 +55,22 @@ export function prepareNewObject(services: Deciding, ctx: RequestContext, target
   const { release } = services.kinds;
   dropDisabledFields(release, kind, object);
   prepareForCreate(kind, object, { release, uid, groups, extra, now: services.now(), user, warn: ctx.trusted ? undefined : (text) => ctx.warn(text) });
-  const errors = errorsIn(release, kind, validateCreate(kind, object, hook?.findings?.(object, undefined, target, ctx, services)), object);
+  const errors = errorsIn(release, kind, validateCreate(kind, object, hook?.validate?.(object, undefined, target, ctx, services)), object);
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
   // the cluster's own components read no warnings
   if (!ctx.trusted) for (const warning of warningsIn(release, kind.warnings?.(object) ?? [])) ctx.warn(warning);
 }
 
-/** Runs validating admission on the object as it will be stored. `isWritten`: what `mutateNewObject` returned. */
-export function validateNewObject(services: Deciding, ctx: RequestContext, attributes: NewObjectAttributes, isWritten: boolean): CommitDecision {
+/** Runs validating admission on the object as it will be stored. `isMutated`: what `mutateNewObject` returned. */
+export function validateNewObject(services: DecisionServices, ctx: RequestContext, attributes: NewObjectAttributes, isMutated: boolean): CommitDecision {
   const { kind, object } = attributes;
-  const stored = canonicalOf(kind, object);
+  const stored = canonicalize(kind, object);
   services.admission.validate({ ...attributes, name: stored.metadata.name ?? "", object: stored }, ctx, services);
   const next = kind.readBack ? readBackObject(kind, object) : stored;
-  return { action: "put", object: isWritten ? knownOf(kind, next) : next };
+  return { action: "put", object: isMutated ? pruneUnknownFields(kind, next) : next };
 }
 
 function readBackObject(kind: Kind, object: KubeObject): KubeObject {
   kind.readBack?.(object);
-  return canonicalOf(kind, object);
+  return canonicalize(kind, object);
 }

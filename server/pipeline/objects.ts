@@ -3,23 +3,23 @@ import { sameJson } from "../../kinds/gofmt.js";
 import { apiVersionOf, isConvertedOutside, type Kind, storedKind } from "../../kinds/kind.js";
 import type { KubeObject, ObjectMeta } from "../../kinds/object.js";
 import type { KindSchema } from "../../kinds/schema/schema.js";
-import { isOpenEntry } from "../../storage/entry.js";
-import type { Encoded, KeyValue, MemoFormat as ParsedForm } from "../../storage/store.js";
+import { isShrinkableEntry } from "../../storage/entry.js";
+import type { EncodedValue, KeyValue, MemoFormat as ParsedForm } from "../../storage/store.js";
 import { canonical } from "../codec/canonical.js";
-import { inMapOrder } from "../codec/custom.js";
+import { withSortedKeys } from "../codec/custom.js";
 import { decodeExact, decodeLoosely } from "../codec/decode.js";
 import { encodeStored, isInexact, storedText } from "../codec/encode.js";
 import { DecodeError } from "../codec/errors.js";
-import { SimilarTexts } from "../codec/similar.js";
+import { IncrementalJsonParser } from "../codec/similar.js";
 import { bareError, type GroupResource } from "../errors.js";
 import { PendingDecision } from "./deciding.js";
-import { convertedFor, convertOutside, forAll } from "./outside.js";
+import { convertInDecision, convertByWebhook, forEachConcurrently } from "./outside.js";
 import { shareParts } from "./share.js";
-import type { VerbResponse, Deciding } from "./types.js";
+import type { VerbResponse, DecisionServices } from "./types.js";
 
 /** The parsed object of a stored entry, with kind and apiVersion. It is parsed (and converted) once for each entry and shared: never modify it. */
-export function objectOf(entry: KeyValue, kind: Kind): KubeObject {
-  const own = entryOf(entry, kind);
+export function decodeEntry(entry: KeyValue, kind: Kind): KubeObject {
+  const own = toServedEntry(entry, kind);
   own.memo ??= parseEntry(own, kind);
   return own.memo as KubeObject;
 }
@@ -33,11 +33,11 @@ function parseEntry(entry: KeyValue, kind: Kind): KubeObject {
 }
 
 /** Informers read the entries of a large store in the order of their keys, where neighbours have much in common. */
-const similar = new WeakMap<Kind, SimilarTexts>();
+const similar = new WeakMap<Kind, IncrementalJsonParser>();
 
-function parsedText({ isFiled }: KeyValue, content: Buffer | string, kind: Kind): unknown {
+function parsedText({ isOnDisk: isFiled }: KeyValue, content: Buffer | string, kind: Kind): unknown {
   if (!isFiled || typeof content === "string" || !kind.schema.builtIn) return JSON.parse(content.toString());
-  const texts = similar.get(kind) ?? new SimilarTexts();
+  const texts = similar.get(kind) ?? new IncrementalJsonParser();
   similar.set(kind, texts);
   return texts.parse(content);
 }
@@ -60,7 +60,7 @@ class ServedEntry implements KeyValue {
   }
 
   get bytes(): Buffer {
-    this.#bytes ??= this.schema.builtIn ? encodeStored(this.memo) : Buffer.from(storedText(inMapOrder(this.memo)));
+    this.#bytes ??= this.schema.builtIn ? encodeStored(this.memo) : Buffer.from(storedText(withSortedKeys(this.memo)));
     return this.#bytes;
   }
 }
@@ -74,36 +74,36 @@ interface ParsedEntry {
 }
 
 /** Converted entries, only the latest for each version. */
-const forms = new WeakMap<KeyValue, readonly ParsedEntry[]>();
+const convertedEntries = new WeakMap<KeyValue, readonly ParsedEntry[]>();
 /** The schemas with which custom objects were written, by the stored bytes, because an entry may drop its parsed object. */
 const writtenBy = new WeakMap<Buffer, KindSchema>();
 
 /** Replaces the converted entry of an older kind, which is not used after its definition has changed. */
-function keep(stored: KeyValue, form: ParsedEntry): KeyValue {
-  forms.set(stored, [...(forms.get(stored) ?? []).filter(({ kind }) => kind.schema.name !== form.kind.schema.name), form]);
+function cacheConverted(stored: KeyValue, form: ParsedEntry): KeyValue {
+  convertedEntries.set(stored, [...(convertedEntries.get(stored) ?? []).filter(({ kind }) => kind.schema.name !== form.kind.schema.name), form]);
   return form.entry;
 }
 
 /** Whether the current schema is the one with which a custom object was written. */
 const isAsWritten = (entry: KeyValue, kind: Kind): boolean => !kind.storedAs && writtenBy.get(entry.bytes) === kind.schema;
 
-const known = (entry: KeyValue, kind: Kind): KeyValue | undefined => forms.get(entry)?.find((form) => form.kind === kind)?.entry;
+const findConverted = (entry: KeyValue, kind: Kind): KeyValue | undefined => convertedEntries.get(entry)?.find((form) => form.kind === kind)?.entry;
 
 /**
  * The entry in the kind's own version; the same entry if it is stored in this version. The pipeline returns only such entries. Throws Waiting if a webhook has
  * to convert it first.
  */
-export function entryOf(entry: KeyValue, kind: Kind): KeyValue {
+export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   if (isServedAsStored(kind) || entry instanceof ServedEntry) return entry;
   if (isAsWritten(entry, kind)) return entry;
-  const form = known(entry, kind);
+  const form = findConverted(entry, kind);
   if (form) return form;
-  if (kind.schema.builtIn) return keep(entry, { kind, entry: new ServedEntry(entry, servedForm(kind, objectOf(entry, storedKind(kind))), kind.schema) });
+  if (kind.schema.builtIn) return cacheConverted(entry, { kind, entry: new ServedEntry(entry, toServedVersion(kind, decodeEntry(entry, storedKind(kind))), kind.schema) });
   const stored = readWrittenObject(entry, kind);
-  const version = versionOf(stored, kind);
-  if (version === kind) return keep(entry, { kind, entry: readWithSchema(entry, kind, stored) });
+  const version = writtenVersion(stored, kind);
+  if (version === kind) return cacheConverted(entry, { kind, entry: readWithSchema(entry, kind, stored) });
   if (isConvertedOutside(kind)) throw new PendingDecision(() => convertEntry(entry, kind));
-  return keep(entry, { kind, entry: readAs(entry, kind, { ...objectOf(entry, version), apiVersion: apiVersionOf(kind) }) });
+  return cacheConverted(entry, { kind, entry: readAs(entry, kind, { ...decodeEntry(entry, version), apiVersion: apiVersionOf(kind) }) });
 }
 
 /** A custom object in the version in which it was written. */
@@ -117,7 +117,7 @@ const findVersion = ({ apiVersion = "" }: KubeObject, kind: Kind): Kind | undefi
   apiVersion === apiVersionOf(kind) ? kind : kind.versions?.find(apiVersion);
 
 /** The version in which a custom object was written. Source: apiextensions-apiserver pkg/apiserver/conversion/converter.go ConvertToVersion. */
-function versionOf(object: KubeObject, kind: Kind): Kind {
+function writtenVersion(object: KubeObject, kind: Kind): Kind {
   const version = findVersion(object, kind);
   if (!version) throw bareError(`request to convert CR from an invalid group/version: ${object.apiVersion}`);
   return version;
@@ -146,49 +146,49 @@ function coerceConverted(kind: Kind, converted: KubeObject): KubeObject {
 }
 
 /** Conversions in progress, so that the watchers of one event share one call. */
-const underWay = new WeakMap<KeyValue, Map<Kind, Promise<void>>>();
+const pendingConversions = new WeakMap<KeyValue, Map<Kind, Promise<void>>>();
 
 /** Converts an entry with the kind's webhook, and caches the result. */
 function convertEntry(entry: KeyValue, kind: Kind): Promise<void> {
-  const asked = underWay.get(entry) ?? new Map<Kind, Promise<void>>();
-  underWay.set(entry, asked);
-  const done = asked.get(kind) ?? convertAnew(entry, kind).finally(() => asked.delete(kind));
+  const asked = pendingConversions.get(entry) ?? new Map<Kind, Promise<void>>();
+  pendingConversions.set(entry, asked);
+  const done = asked.get(kind) ?? convertUncached(entry, kind).finally(() => asked.delete(kind));
   asked.set(kind, done);
   return done;
 }
 
 /** The same without the cached result. */
-export async function convertAnew(entry: KeyValue, kind: Kind): Promise<void> {
-  const version = versionOf(readWrittenObject(entry, kind), kind);
-  if (version !== kind) keep(entry, { kind, entry: readAs(entry, kind, await convertOutside(objectOf(entry, version), kind)) });
+export async function convertUncached(entry: KeyValue, kind: Kind): Promise<void> {
+  const version = writtenVersion(readWrittenObject(entry, kind), kind);
+  if (version !== kind) cacheConverted(entry, { kind, entry: readAs(entry, kind, await convertByWebhook(decodeEntry(entry, version), kind)) });
 }
 
 /** Converts all these entries at the same time if a webhook does this. Throws Waiting while some are missing. */
-export function needAll(entries: readonly KeyValue[], kind: Kind): void {
+export function ensureConverted(entries: readonly KeyValue[], kind: Kind): void {
   if (!isConvertedOutside(kind)) return;
   const isMissing = (entry: KeyValue): boolean =>
-    !(entry instanceof ServedEntry || isAsWritten(entry, kind) || known(entry, kind)) && versionOf(readWrittenObject(entry, kind), kind) !== kind;
+    !(entry instanceof ServedEntry || isAsWritten(entry, kind) || findConverted(entry, kind)) && writtenVersion(readWrittenObject(entry, kind), kind) !== kind;
   const missing = entries.filter(isMissing);
-  if (missing.length > 0) throw new PendingDecision(() => forAll(missing, (entry) => convertEntry(entry, kind)));
+  if (missing.length > 0) throw new PendingDecision(() => forEachConcurrently(missing, (entry) => convertEntry(entry, kind)));
 }
 
 /** An object in its stored version. */
-export function storedForm(kind: Kind, object: KubeObject, services: Pick<Deciding, "answers">): KubeObject {
+export function toStorageVersion(kind: Kind, object: KubeObject, services: Pick<DecisionServices, "answers">): KubeObject {
   if (!kind.storedAs) return object;
   const { kind: to, toStored } = kind.storedAs;
-  if (!isConvertedOutside(kind)) return canonicalOf(to, toStored(object));
-  const stored = coerceConverted(to, convertedFor(services, object, to));
+  if (!isConvertedOutside(kind)) return canonicalize(to, toStored(object));
+  const stored = coerceConverted(to, convertInDecision(services, object, to));
   // upstream applies defaults when it reads the object from storage
   to.defaults?.(stored);
   return stored;
 }
 
 /** A stored object in the kind's own version. */
-export function servedForm(kind: Kind, stored: KubeObject, services?: Pick<Deciding, "answers">): KubeObject {
+export function toServedVersion(kind: Kind, stored: KubeObject, services?: Pick<DecisionServices, "answers">): KubeObject {
   if (!kind.storedAs) return stored;
   return services && isConvertedOutside(kind)
-    ? coerceConverted(kind, convertedFor(services, stored, kind))
-    : canonicalOf(kind, kind.storedAs.fromStored(stored));
+    ? coerceConverted(kind, convertInDecision(services, stored, kind))
+    : canonicalize(kind, kind.storedAs.fromStored(stored));
 }
 
 /** A copy of an object that may be edited. Its managedFields are shared and must not be modified: their decoded form is cached by identity. */
@@ -202,7 +202,7 @@ export function copyToEdit(object: KubeObject): KubeObject {
 }
 
 /** The metadata with the resourceVersion in Go's order, between uid and generation. */
-function metaAt(meta: ObjectMeta, resourceVersion: string): ObjectMeta {
+function withResourceVersion(meta: ObjectMeta, resourceVersion: string): ObjectMeta {
   const { name, generateName, namespace, selfLink: _, uid, resourceVersion: __, ...rest } = meta;
   const out: ObjectMeta = {};
   if (name) out.name = name;
@@ -214,28 +214,28 @@ function metaAt(meta: ObjectMeta, resourceVersion: string): ObjectMeta {
 }
 
 /** The stored text of a built-in kind's object. */
-function bareText(object: unknown): string {
+function serializeForStorage(object: unknown): string {
   const { kind: _, apiVersion: __, ...stored } = object as KubeObject;
   return storedText(stored);
 }
 
-const PARSED: ParsedForm = { text: bareText, share: shareParts };
+const PARSED: ParsedForm = { text: serializeForStorage, share: shareParts };
 
 /** The stored bytes of an object (in its stored version) at a revision, and the equal parsed object. The given object is not kept. */
-export function encodeAt(object: KubeObject, revision: number, schema?: KindSchema): Encoded {
-  const memo: KubeObject = { ...object, metadata: metaAt(object.metadata, String(revision)) };
+export function encodeAt(object: KubeObject, revision: number, schema?: KindSchema): EncodedValue {
+  const memo: KubeObject = { ...object, metadata: withResourceVersion(object.metadata, String(revision)) };
   if (schema?.builtIn !== false) {
-    return { bytes: bareText(memo), memo, form: PARSED };
+    return { bytes: serializeForStorage(memo), memo, form: PARSED };
   }
   // custom objects are stored with their version, because the storage version may change
-  const bytes = Buffer.from(storedText(inMapOrder(memo)));
+  const bytes = Buffer.from(storedText(withSortedKeys(memo)));
   writtenBy.set(bytes, schema);
   return { bytes, memo };
 }
 
 /** The same for the tombstone of an unchanged object, whose text differs from the entry's only in the resourceVersion. */
-export function encodeDeleted(entry: KeyValue, object: KubeObject, revision: number, schema: KindSchema): Encoded {
-  const text = isOpenEntry(entry) ? entry.content : undefined;
+export function encodeDeleted(entry: KeyValue, object: KubeObject, revision: number, schema: KindSchema): EncodedValue {
+  const text = isShrinkableEntry(entry) ? entry.content : undefined;
   if (typeof text !== "string" || !text.startsWith('{"metadata":{')) return encodeAt(object, revision, schema);
   // only names and the UID stand before it, and quotes in them are escaped
   const bytes = text.replace(`"resourceVersion":"${object.metadata.resourceVersion}"`, `"resourceVersion":"${revision}"`);
@@ -243,7 +243,7 @@ export function encodeDeleted(entry: KeyValue, object: KubeObject, revision: num
 }
 
 /** The entry for an object that another API server over the same store has written, from its stored text. */
-export function writtenElsewhere(kind: Kind | undefined, text: string): Encoded {
+export function fromReplicaText(kind: Kind | undefined, text: string): EncodedValue {
   if (!kind || kind.schema.builtIn) return { bytes: text, form: PARSED };
   const bytes = Buffer.from(text);
   writtenBy.set(bytes, storedKind(kind).schema);
@@ -254,16 +254,16 @@ export function writtenElsewhere(kind: Kind | undefined, text: string): Encoded 
  * The object as Go would write it: fields in schema order, without empty ones, quantities and times in canonical form. Returns a new object, which shares
  * unchanged parts with `stored`, because that is canonical: neither may be modified afterwards.
  */
-export function canonicalOf(kind: Pick<Kind, "group" | "version" | "kind" | "schema">, object: KubeObject, stored?: KubeObject): KubeObject {
-  const { kind: _, apiVersion: __, ...rest } = canonical(kind.schema, object, stored && commonParts(object, stored)) as KubeObject;
+export function canonicalize(kind: Pick<Kind, "group" | "version" | "kind" | "schema">, object: KubeObject, stored?: KubeObject): KubeObject {
+  const { kind: _, apiVersion: __, ...rest } = canonical(kind.schema, object, stored && sharedMembers(object, stored)) as KubeObject;
   return { kind: kind.kind, apiVersion: apiVersionOf(kind), ...rest } as KubeObject;
 }
 
 /** A canonical object without fields that its schema does not know. Objects of built-in kinds never have such fields. */
-export const knownOf = ({ schema }: Kind, object: KubeObject): KubeObject => (schema.builtIn ? object : decodeLoosely(schema, object));
+export const pruneUnknownFields = ({ schema }: Kind, object: KubeObject): KubeObject => (schema.builtIn ? object : decodeLoosely(schema, object));
 
 /** The members that both objects share, by identity. */
-function commonParts(object: KubeObject, stored: KubeObject): ReadonlySet<unknown> {
+function sharedMembers(object: KubeObject, stored: KubeObject): ReadonlySet<unknown> {
   const common = new Set<unknown>();
   for (const name in stored) {
     const part = stored[name];
@@ -281,13 +281,13 @@ const isEmpty = (value: unknown): boolean =>
   value === undefined || (typeof value === "object" && value !== null && !(value instanceof RawText) && Object.keys(value).length === 0);
 
 /** Like `sameJson`, but empty values equal missing ones. */
-export function equalButForEmpty(a: unknown, b: unknown): boolean {
+export function equalIgnoringEmpty(a: unknown, b: unknown): boolean {
   if (a === b || (isEmpty(a) && isEmpty(b))) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null || Array.isArray(a) !== Array.isArray(b)) return false;
   if (a instanceof RawText || b instanceof RawText) return sameJson(a, b);
   if (Array.isArray(a) && a.length !== (b as unknown[]).length) return false;
   const [x, y] = [a as Record<string, unknown>, b as Record<string, unknown>];
-  for (const key in x) if (!equalButForEmpty(x[key], y[key])) return false;
+  for (const key in x) if (!equalIgnoringEmpty(x[key], y[key])) return false;
   for (const key in y) if (x[key] === undefined && !isEmpty(y[key])) return false;
   return true;
 }
@@ -312,7 +312,7 @@ export function timestamp(ms: number): string {
 }
 
 /** An answer from the store. Its object is parsed only if code reads it: stored bytes can be sent without parsing. */
-class StoredAnswer implements VerbResponse {
+class StoredResponse implements VerbResponse {
   readonly apiVersion: string;
   readonly kind: string;
   /** In the served version. */
@@ -324,18 +324,18 @@ class StoredAnswer implements VerbResponse {
   ) {
     this.apiVersion = apiVersionOf(of);
     this.kind = of.kind;
-    this.entry = entryOf(stored, of);
+    this.entry = toServedEntry(stored, of);
   }
 
   get object(): KubeObject {
-    return objectOf(this.stored, this.of);
+    return decodeEntry(this.stored, this.of);
   }
 }
 
-export const answerEntry = (code: VerbResponse["code"], kind: Kind, entry: KeyValue): VerbResponse => new StoredAnswer(code, kind, entry);
+export const entryResponse = (code: VerbResponse["code"], kind: Kind, entry: KeyValue): VerbResponse => new StoredResponse(code, kind, entry);
 
 /** An answer that is not stored (dry run, Scale, …). */
-export const answerObject = (code: VerbResponse["code"], object: KubeObject): VerbResponse => ({
+export const objectResponse = (code: VerbResponse["code"], object: KubeObject): VerbResponse => ({
   code,
   apiVersion: object.apiVersion ?? "",
   kind: object.kind ?? "",

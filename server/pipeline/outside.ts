@@ -2,19 +2,19 @@
 import { apiVersionOf, type Conversion, type Kind, type Versions } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { storedText } from "../codec/encode.js";
-import type { Deciding } from "./types.js";
+import type { DecisionServices } from "./types.js";
 
 /** The number of objects that one request converts at the same time. */
-const AT_ONCE = 16;
+const MAX_CONCURRENCY = 16;
 
 /** Calls a function for many items at the same time, until one fails. */
-export async function forAll<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
+export async function forEachConcurrently<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
   let next = 0;
   const work = async (): Promise<void> => {
     while (next < items.length) await run(items[next++] as T);
   };
   try {
-    await Promise.all(Array.from({ length: Math.min(AT_ONCE, items.length) }, work));
+    await Promise.all(Array.from({ length: Math.min(MAX_CONCURRENCY, items.length) }, work));
   } finally {
     next = items.length;
   }
@@ -27,7 +27,7 @@ const isEmpty = (object: KubeObject): boolean => Object.keys(object).every((key)
  * Converts an object to another version of its custom kind, without checking its schema. The webhook gets no resourceVersion, because upstream's stored objects
  * have none.
  */
-export async function convertOutside(object: KubeObject, to: Kind): Promise<KubeObject> {
+export async function convertByWebhook(object: KubeObject, to: Kind): Promise<KubeObject> {
   const { convert } = to.versions as Versions & { readonly convert: Conversion };
   const apiVersion = apiVersionOf(to);
   // field managers also convert parts of objects
@@ -38,7 +38,7 @@ export async function convertOutside(object: KubeObject, to: Kind): Promise<Kube
 }
 
 /** The same for a decision, which ends here when it has no answer yet. */
-export function convertedFor(services: Pick<Deciding, "answers">, object: KubeObject, to: Kind): KubeObject {
+export function convertInDecision(services: Pick<DecisionServices, "answers">, object: KubeObject, to: Kind): KubeObject {
   const text = `${apiVersionOf(to)} ${storedText(object)}`;
-  return services.answers([{ text, ask: () => convertOutside(object, to) }])[0] as KubeObject;
+  return services.answers([{ text, ask: () => convertByWebhook(object, to) }])[0] as KubeObject;
 }

@@ -5,25 +5,25 @@ import { NEWEST, type Release } from "../../kinds/releases/index.js";
 import { knownIn } from "../../kinds/releases/rules.js";
 import type { BuiltInSchema, KindSchema } from "../../kinds/schema/schema.js";
 import { checkPatched } from "../codec/body.js";
-import { inMapOrder } from "../codec/custom.js";
+import { withSortedKeys } from "../codec/custom.js";
 import { type Decoded, decodeValue } from "../codec/decode.js";
 import { stringify } from "../codec/encode.js";
 import { DecodeError } from "../codec/errors.js";
-import { duplicatesOf, patchOf } from "../codec/patchbody.js";
+import { findDuplicateFields, parsePatchBody } from "../codec/patchbody.js";
 import { sortedDeep } from "../codec/specials.js";
 import { fromUnstructured } from "../codec/unstructured.js";
 import { type ApiError, badRequest, bareError, conflict, invalid, notFound, unsupportedMediaType } from "../errors.js";
-import { conversionOf, managerOf, trackUpdate, printKind } from "./managed.js";
+import { createVersionConverter, getFieldManager, trackUpdate, printKind } from "./managed.js";
 import { checkName, ensureNamespace } from "./metadata.js";
 import { mutate } from "./mutate.js";
-import { canonicalOf, resourceName, timestamp } from "./objects.js";
+import { canonicalize, resourceName, timestamp } from "./objects.js";
 import { apply } from "./patch/apply/index.js";
 import { goPlain, isObject } from "../../kinds/gofmt.js";
 import { applyJsonPatch, jsonPatchStrictErrors } from "./patch/jsonpatch.js";
 import { applyMergePatch } from "./patch/mergepatch.js";
 import { applyStrategicMergePatch } from "./patch/strategic.js";
-import { notConverted, SCALE_KIND, SCALE_SCHEMA, writeScale } from "./scale.js";
-import { fieldRulesOf } from "./strategy.js";
+import { conversionErrorText, SCALE_KIND, SCALE_SCHEMA, writeScale } from "./scale.js";
+import { getFieldRules } from "./strategy.js";
 import { checkTypeMeta } from "./typemeta.js";
 import type { VerbResponse, ReadServices, RequestContext, Services, RequestTarget } from "./types.js";
 
@@ -46,14 +46,14 @@ export interface PatchBody {
 }
 
 /** What custom kinds take. Their schemas say nothing of strategic merging. Source: customresource_handler.go supportedTypes. */
-export const CUSTOM_PATCHES: readonly PatchType[] = ["application/json-patch+json", "application/merge-patch+json", "application/apply-patch+yaml"];
+export const CUSTOM_PATCH_TYPES: readonly PatchType[] = ["application/json-patch+json", "application/merge-patch+json", "application/apply-patch+yaml"];
 
 /** PATCH on an object, a view of it, or its scale. Source: handlers.PatchResource. */
 export function patch(services: Services, ctx: RequestContext, target: RequestTarget, request: PatchBody): Promise<VerbResponse> {
   const { kind, subresource } = target;
   const applying = request.type === "application/apply-patch+yaml";
   // clients in this process come past the wire
-  if (request.type === "application/strategic-merge-patch+json" && !kind.schema.builtIn) throw unsupportedMediaType(CUSTOM_PATCHES);
+  if (request.type === "application/strategic-merge-patch+json" && !kind.schema.builtIn) throw unsupportedMediaType(CUSTOM_PATCH_TYPES);
   if (subresource === "scale")
     return writeScale(services, ctx, target, {
       applied: applying,
@@ -66,7 +66,7 @@ export function patch(services: Services, ctx: RequestContext, target: RequestTa
       if (!current) throw notFound(resourceName(kind), target.name);
       const { kinds } = services;
       const next = applyPatch(ctx, { schema: kind.schema, release: kinds.release }, current, request, (given) =>
-        inForm(kind, kinds.formOf(kind, given.apiVersion ?? "") ?? kind, given),
+        decodeInVersion(kind, kinds.formOf(kind, given.apiVersion ?? "") ?? kind, given),
       );
       // a strategic patch is converted, not decoded, and upstream answers a failed conversion with code 500
       const fault = kind.conversionFault?.(next);
@@ -80,14 +80,14 @@ export function patch(services: Services, ctx: RequestContext, target: RequestTa
 }
 
 /** What a patch made of an object that may have become one in another form of its kind, which is read as such. */
-function inForm(kind: Kind, form: Kind, given: KubeObject): Decoded {
+function decodeInVersion(kind: Kind, form: Kind, given: KubeObject): Decoded {
   checkTypeMeta(kind, given);
   const decoded = decodeValue(form.schema, given);
   const fault = form.conversionFault?.(decoded.object);
   if (fault !== undefined) throw new DecodeError(fault);
   if (form === kind) return decoded;
   form.defaults?.(decoded.object);
-  return { object: canonicalOf(kind, convert(decoded.object, form, kind)), strictErrors: decoded.strictErrors };
+  return { object: canonicalize(kind, convert(decoded.object, form, kind)), strictErrors: decoded.strictErrors };
 }
 
 /** The object after a json, merge or strategic patch, decoded (by `decode`, if it is not strategic) strictly as the request asks. */
@@ -106,11 +106,11 @@ function applyPatch(
     strict.push(...jsonPatchStrictErrors(parsePatch(body)));
   } else if (type === "application/merge-patch+json") value = applyMergePatch(current, body, { fieldValidation: ctx.fieldValidation });
   else value = applyStrategicMergePatch(schema as BuiltInSchema, current, body);
-  if (type !== "application/json-patch+json" && body instanceof Uint8Array && ctx.fieldValidation !== "Ignore") strict.push(...duplicatesOf(body));
+  if (type !== "application/json-patch+json" && body instanceof Uint8Array && ctx.fieldValidation !== "Ignore") strict.push(...findDuplicateFields(body));
   // upstream quotes the patched document, or for a strategic patch the patch itself
   const quoted = (): string => {
     if (type === "application/strategic-merge-patch+json") return goPlain(parsePatch(body));
-    return schema.builtIn ? patchedText(value, touchedBy(type, parsePatch(body))) : stringify(inMapOrder(value));
+    return schema.builtIn ? patchedText(value, touchedPaths(type, parsePatch(body))) : stringify(withSortedKeys(value));
   };
   const bad = (why: string): ApiError => invalid({ group: "", kind: "" }, "", [invalidValue("patch", quoted(), why)]);
   const strategic = type === "application/strategic-merge-patch+json";
@@ -143,7 +143,7 @@ function gvkOf({ apiVersion = "", kind = "" }: KubeObject): { group: string; ver
 const parsePatch = (body: unknown): unknown => {
   if (!(body instanceof Uint8Array)) return body;
   try {
-    return patchOf(body);
+    return parsePatchBody(body);
   } catch {
     return undefined;
   }
@@ -159,13 +159,13 @@ function applyServerSide(services: ReadServices, ctx: RequestContext, target: Re
     release: services.kinds.release,
     live: current,
     patchObject,
-    manager: request.manager ?? managerOf(ctx),
+    manager: request.manager ?? getFieldManager(ctx),
     force: request.force === true,
     subresource,
     apiVersion: apiVersionOf(kind),
     nowIso: timestamp(services.now()),
-    ...fieldRulesOf(kind, subresource),
-    ...conversionOf(services, kind),
+    ...getFieldRules(kind, subresource),
+    ...createVersionConverter(services, kind),
   });
   if (request.strictErrors?.length) {
     // one error of yaml.v2's, or one warning for each of its lines
@@ -199,12 +199,12 @@ function applyScale(services: ReadServices, ctx: RequestContext, target: Request
   const patchObject = request.body as KubeObject;
   checkApplied(SCALE_KIND, patchObject);
   const isCustom = !target.kind.schema.builtIn;
-  if (isCustom && !scale.metadata.managedFields?.length) throw bareError(`failed to create manager for existing fields: ${notConverted("live")}`);
+  if (isCustom && !scale.metadata.managedFields?.length) throw bareError(`failed to create manager for existing fields: ${conversionErrorText("live")}`);
   const { object, merged } = apply({
     schema: SCALE_SCHEMA,
     live: scale,
     patchObject,
-    manager: request.manager ?? managerOf(ctx),
+    manager: request.manager ?? getFieldManager(ctx),
     force: request.force === true,
     subresource: "scale",
     apiVersion: "autoscaling/v1",
@@ -212,7 +212,7 @@ function applyScale(services: ReadServices, ctx: RequestContext, target: Request
     resetFields: [],
   });
   const { namespace = "", name = "" } = patchObject.metadata ?? {};
-  if (isCustom && merged) throw bareError(notConverted("new", `${namespace}/${name}`));
+  if (isCustom && merged) throw bareError(conversionErrorText("new", `${namespace}/${name}`));
   checkName(object, target);
   return object;
 }
@@ -227,12 +227,12 @@ function checkApplied(kind: Pick<Kind, "group" | "version" | "kind">, object: Ku
   throw badRequest(`invalid object type: ${group}/${version}, Kind=${text(object.kind)}`);
 }
 
-type Touched = { [key: string]: Touched } | undefined;
+type TouchedPaths = { [key: string]: TouchedPaths } | undefined;
 
 /** Which objects of the document a patch went into: upstream's library reads only those into maps. */
-function touchedBy(type: PatchType, patch: unknown): Touched {
-  if (type === "application/merge-patch+json") return patch as Touched;
-  const empty = (): NonNullable<Touched> => Object.create(null);
+function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
+  if (type === "application/merge-patch+json") return patch as TouchedPaths;
+  const empty = (): NonNullable<TouchedPaths> => Object.create(null);
   const root = empty();
   for (const op of Array.isArray(patch) ? patch : [])
     for (const pointer of [op?.path, op?.from]) {
@@ -244,7 +244,7 @@ function touchedBy(type: PatchType, patch: unknown): Touched {
 }
 
 /** The patched document as Go prints it: keys sorted where the patch went, as they were stored everywhere else. */
-function patchedText(value: unknown, touched: Touched): string {
+function patchedText(value: unknown, touched: TouchedPaths): string {
   // a list that a merge patch brought was read by upstream's library all the way down
   if (Array.isArray(touched) && Array.isArray(value)) return stringify(sortedDeep(value));
   if (!isObject(touched) || !isObject(value)) return stringify(value);

@@ -1,9 +1,9 @@
 import type { KubeObject } from "../../kinds/object.js";
 import { trackUpdate } from "./managed.js";
-import { checkName, ensureNamespace, foldOwnerReferences } from "./metadata.js";
-import { type ObjectChange, mutate, mutateAlong } from "./mutate.js";
+import { checkName, ensureNamespace, dedupOwnerReferences } from "./metadata.js";
+import { type ObjectChange, mutate, mutateInTransaction } from "./mutate.js";
 import { copyToEdit } from "./objects.js";
-import type { VerbResponse, Deciding, RequestContext, Services, RequestTarget } from "./types.js";
+import type { VerbResponse, DecisionServices, RequestContext, Services, RequestTarget } from "./types.js";
 
 /** PUT on an object or on a view of it. `given` is decoded and has no defaults yet. Source: handlers.UpdateResource. */
 export function put(services: Services, ctx: RequestContext, target: RequestTarget, given: KubeObject): Promise<VerbResponse> {
@@ -11,14 +11,14 @@ export function put(services: Services, ctx: RequestContext, target: RequestTarg
   const object = { ...given, metadata: { ...given.metadata } };
   ensureNamespace(object, kind, target.namespace);
   checkName(object, target);
-  foldOwnerReferences(object, ctx, false);
+  dedupOwnerReferences(object, ctx, false);
   return mutate(services, ctx, target, {
     allowCreate: kind.allowCreateOnUpdate === true,
     uid: object.metadata.uid,
-    transform(current, deciding) {
+    transform(current, attempt) {
       const next = copyToEdit(object);
       kind.defaults?.(next);
-      return trackUpdate(deciding, ctx, target, current, next);
+      return trackUpdate(attempt, ctx, target, current, next);
     },
   });
 }
@@ -31,13 +31,13 @@ type Edit = (current: KubeObject) => KubeObject | undefined;
  * as they are.
  */
 export const modify = (services: Services, ctx: RequestContext, target: RequestTarget, edit: Edit): Promise<VerbResponse> =>
-  mutate(services, ctx, target, changeBy(ctx, target, edit));
+  mutate(services, ctx, target, editToChange(ctx, target, edit));
 
 /** The same as part of another write. */
-export const modifyAlong = (services: Deciding, ctx: RequestContext, target: RequestTarget, edit: Edit): void =>
-  mutateAlong(services, ctx, target, changeBy(ctx, target, edit));
+export const modifyInTransaction = (services: DecisionServices, ctx: RequestContext, target: RequestTarget, edit: Edit): void =>
+  mutateInTransaction(services, ctx, target, editToChange(ctx, target, edit));
 
-function changeBy(ctx: RequestContext, target: RequestTarget, edit: Edit): ObjectChange {
+function editToChange(ctx: RequestContext, target: RequestTarget, edit: Edit): ObjectChange {
   const { kind, subresource } = target;
   return {
     allowCreate: false,

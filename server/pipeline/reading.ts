@@ -1,12 +1,12 @@
 /** Reads kinds that need a conversion webhook. For all other kinds these are the plain reads. */
 import { isConvertedOutside, type Kind, storageKey } from "../../kinds/kind.js";
 import type { KeyValue, StoreListOptions, ListResult, Store } from "../../storage/store.js";
-import { whenAnswered } from "./deciding.js";
-import { convertAnew } from "./objects.js";
+import { retryWhilePending } from "./deciding.js";
+import { convertUncached } from "./objects.js";
 import type { Services, RequestTarget } from "./types.js";
 
 /** The state at the first read: it does not change while the request waits for a webhook. */
-function lasting(store: Store): Store {
+function snapshotStore(store: Store): Store {
   const entries = new Map<string, KeyValue | undefined>();
   const lists = new Map<string, ListResult>();
   const { revision, compacted } = store;
@@ -37,8 +37,8 @@ export function read<T>(services: Services, kind: Kind, run: (services: Services
   const late = services.late?.read(kind, namespace);
   if (late) return late.then(() => run(services));
   if (!isConvertedOutside(kind)) return run(services);
-  const still = { ...services, store: lasting(services.store) };
-  return whenAnswered(() => run(still), services.outside);
+  const still = { ...services, store: snapshotStore(services.store) };
+  return retryWhilePending(() => run(still), services.outside);
 }
 
 /**
@@ -48,5 +48,5 @@ export function read<T>(services: Services, kind: Kind, run: (services: Services
 export function readOne<T>(services: Services, { kind, namespace, name }: RequestTarget, run: (services: Services) => T): T | Promise<T> {
   if (!isConvertedOutside(kind)) return read(services, kind, run, namespace);
   const entry = services.store.get(storageKey(kind, namespace, name));
-  return entry ? convertAnew(entry, kind).then(() => read(services, kind, run)) : run(services);
+  return entry ? convertUncached(entry, kind).then(() => read(services, kind, run)) : run(services);
 }

@@ -6,7 +6,7 @@ import { goJson } from "../../apimachinery/gojson.js";
 import type { Kind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { loadOnce } from "../codec/lazy.js";
-import type { Encoded } from "../../storage/store.js";
+import type { EncodedValue } from "../../storage/store.js";
 import { type ApiError, bareError } from "../errors.js";
 import { encodeAt } from "./objects.js";
 
@@ -24,7 +24,7 @@ let measure: typeof import("../codec/protobuf/answer.js").measureProtobuf | unde
 /** Only requests with a long body wait for the code that measures objects, so it does not slow down the start. */
 export const needsMeasuring = (bodyBytes: number): boolean => bodyBytes > MEASURED_FROM / 4;
 
-export async function prepareToMeasure(): Promise<void> {
+export async function loadSizeMeasurer(): Promise<void> {
   measure ??= (await encoder()).measureProtobuf;
 }
 
@@ -45,7 +45,7 @@ function transactionBytes(key: string, valueBytes: number, revision: number): nu
 const RAFT_BYTES = 18;
 
 /** The error for an object that is too large; undefined when it fits. `json` is the length of its stored text. */
-function refusal(kind: Kind, key: string, object: KubeObject, json: number, previous: number): ApiError | undefined {
+function checkObjectSize(kind: Kind, key: string, object: KubeObject, json: number, previous: number): ApiError | undefined {
   if (json < MEASURED_FROM) return undefined;
   const stored = { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
   // Go's JSON ends with a newline
@@ -61,19 +61,19 @@ function refusal(kind: Kind, key: string, object: KubeObject, json: number, prev
  * (handlers.isTooLargeError).
  * `previous` is the revision that it replaces, 0 for none.
  */
-export function encodeFitting(kind: Kind, key: string, object: KubeObject, revision: number, previous: number): Encoded {
+export function encodeWithinLimit(kind: Kind, key: string, object: KubeObject, revision: number, previous: number): EncodedValue {
   const whole = encodeAt(object, revision, kind.schema);
   // a character has at most three bytes
   if (whole.bytes.length * 3 < MEASURED_FROM) return whole;
   const size = Buffer.byteLength(whole.bytes);
   const bare = { ...object, metadata: { ...object.metadata, managedFields: undefined } };
   if (size > FAR_TOO_LARGE) {
-    const never = refusal(kind, key, bare, size, previous);
+    const never = checkObjectSize(kind, key, bare, size, previous);
     if (never) throw never;
   }
-  if (!refusal(kind, key, object, size, previous)) return whole;
+  if (!checkObjectSize(kind, key, object, size, previous)) return whole;
   const encoded = encodeAt(bare, revision, kind.schema);
-  const error = refusal(kind, key, bare, Buffer.byteLength(encoded.bytes), previous);
+  const error = checkObjectSize(kind, key, bare, Buffer.byteLength(encoded.bytes), previous);
   if (error) throw error;
   return encoded;
 }

@@ -6,12 +6,12 @@ import type { KubeObject } from "../../kinds/object.js";
 import { badRequest, bareError, conflict, internalError, invalid } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import { get } from "./get.js";
-import { managerOf } from "./managed.js";
-import { checkNameAlone, checkName, ensureNamespace } from "./metadata.js";
+import { getFieldManager } from "./managed.js";
+import { checkNameOnly, checkName, ensureNamespace } from "./metadata.js";
 import { mutate } from "./mutate.js";
-import { answerObject, timestamp } from "./objects.js";
+import { objectResponse, timestamp } from "./objects.js";
 import { fromScaleManagedFields, toScaleManagedFields, updateManagedFields } from "./patch/apply/index.js";
-import type { VerbResponse, Deciding, ReadServices, RequestContext, Services, RequestTarget } from "./types.js";
+import type { VerbResponse, DecisionServices, ReadServices, RequestContext, Services, RequestTarget } from "./types.js";
 
 /** The schema of autoscaling/v1 Scale, which every /scale speaks. */
 export const SCALE_SCHEMA = scaleKind.schema;
@@ -19,7 +19,7 @@ export const SCALE_SCHEMA = scaleKind.schema;
 export const SCALE_KIND: Kind = scaleKind;
 
 /** The Scale of an object. Source: the scaleFromX functions of pkg/registry/apps. */
-export function scaleOf(kind: Kind, object: KubeObject): KubeObject {
+export function toScale(kind: Kind, object: KubeObject): KubeObject {
   const scale = kind.scale;
   if (!scale) throw badRequest(`${apiVersionOf(kind)} ${kind.kind} has no scale`);
   const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata;
@@ -39,9 +39,9 @@ export function scaleOf(kind: Kind, object: KubeObject): KubeObject {
 /** Source: ScaleREST.Get of pkg/registry/apps. */
 export function getScale(services: Services, target: RequestTarget): VerbResponse {
   const { object } = get(services, target);
-  const scale = scaleOf(target.kind, object);
+  const scale = toScale(target.kind, object);
   if (target.kind.scale?.getReplicas(object) === undefined) throw internalError(`the spec replicas field ${quote(pathText(target.kind))} does not exist`);
-  return answerObject(200, scale);
+  return objectResponse(200, scale);
 }
 
 const replicasPath = ({ scale }: Kind): readonly string[] => scale?.replicasPath ?? ["spec", "replicas"];
@@ -53,7 +53,7 @@ const NO_REPLICAS = -(2 ** 31);
 /** How a request changes a Scale. */
 interface ScaleChange {
   /** Makes the new Scale from the current one: PUT returns a copy of the body, PATCH applies the patch. The current one has the managers of the replicas. */
-  next(scale: KubeObject, services: Deciding): KubeObject;
+  next(scale: KubeObject, services: DecisionServices): KubeObject;
   /** Whether the change is an apply, which updates the managers itself. */
   readonly applied: boolean;
   /** The preconditions of a PUT. */
@@ -71,15 +71,15 @@ export async function writeScale(services: Services, ctx: RequestContext, target
   const answer = await mutate(services, ctx, target, {
     allowCreate: false,
     uid: change.uid,
-    shown: { type: SCALE_KIND, of: (object) => scaleOf(kind, object) },
+    admissionView: { type: SCALE_KIND, of: (object) => toScale(kind, object) },
     transform(current, deciding) {
       const live = current as KubeObject;
-      const before = scaleOf(kind, live);
+      const before = toScale(kind, live);
       if (kind.scale?.getReplicas(live) === undefined) before.spec = { replicas: NO_REPLICAS };
       before.metadata.managedFields = toScaleManagedFields(live.metadata.managedFields, paths);
       const made = change.next(before, deciding);
       const { uid } = made.metadata;
-      checkNameAlone(made, target);
+      checkNameOnly(made, target);
       ensureNamespace(made, kind, target.namespace);
       const scale = change.applied ? made : isTracked(kind, before) ? trackScale(deciding, ctx, before, made) : withoutManagers(made);
       const { namespace, subresource } = target;
@@ -115,7 +115,7 @@ export async function writeScale(services: Services, ctx: RequestContext, target
       return object;
     },
   });
-  return answerObject(200, scaleOf(kind, answer.object));
+  return objectResponse(200, toScale(kind, answer.object));
 }
 
 const withoutManagers = (scale: KubeObject): KubeObject => ({ ...scale, metadata: { ...scale.metadata, managedFields: undefined } });
@@ -132,7 +132,7 @@ export function putScale(services: Services, ctx: RequestContext, target: Reques
  * Upstream cannot convert the Scales of custom kinds, but has to when the replicas have no owner yet, or when an apply changes them: then a write leaves them
  * without owner, and an apply fails. Source: managedfields skipNonAppliedManager, structuredMergeManager.Apply; observed with 1.36.3.
  */
-export const notConverted = (which: "live" | "new", object = "/"): string =>
+export const conversionErrorText = (which: "live" | "new", object = "/"): string =>
   `failed to convert ${which} object (${object}; autoscaling/v1, Kind=Scale) to proper version: request to convert CR to an invalid group/version: autoscaling/v1`;
 
 const isTracked = (kind: Kind, live: KubeObject): boolean => kind.schema.builtIn || (live.metadata.managedFields ?? []).length > 0;
@@ -142,7 +142,7 @@ const trackScale = (services: ReadServices, ctx: RequestContext, live: KubeObjec
     schema: SCALE_SCHEMA,
     live,
     next,
-    manager: managerOf(ctx),
+    manager: getFieldManager(ctx),
     subresource: "scale",
     apiVersion: "autoscaling/v1",
     nowIso: timestamp(services.now()),

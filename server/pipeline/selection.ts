@@ -28,7 +28,7 @@ export const EVERYTHING: Selection = { everything: true, matches: () => true };
  * The selection of `labelSelector` and `fieldSelector`. Throws a 400 with upstream's text for a syntax error or an unsupported field. `name` is set for a watch
  * of a single object.
  */
-export function selectionOf(kind: Kind, labelSelector: string, fieldSelector: string, name = ""): Selection {
+export function parseSelection(kind: Kind, labelSelector: string, fieldSelector: string, name = ""): Selection {
   const [labels, fields] = parseSelectors(labelSelector, fieldSelector);
   for (const { field } of fields.terms) if (!isSupported(kind, field)) throw badRequest(unsupportedText(kind, field));
   if (name && !fields.empty && fields.exact("metadata.name") !== name) throw badRequest("fieldSelector metadata.name doesn't match requested name");
@@ -37,7 +37,7 @@ export function selectionOf(kind: Kind, labelSelector: string, fieldSelector: st
     everything: false,
     name: fields.exact("metadata.name"),
     matches: (object) =>
-      (name === "" || object.metadata.name === name) && fields.matches((field) => fieldOf(kind, object, field)) && labels.matches(object.metadata.labels ?? {}),
+      (name === "" || object.metadata.name === name) && fields.matches((field) => getFieldValue(kind, object, field)) && labels.matches(object.metadata.labels ?? {}),
   };
 }
 
@@ -61,7 +61,7 @@ const unsupportedText = (kind: Kind, field: string): string =>
     ? (kind.unselectable?.(field) ?? `field label not supported: ${field}`)
     : `${quote(field)} is not a known field selector: only "metadata.name", "metadata.namespace"`;
 
-function fieldOf(kind: Kind, object: KubeObject, field: string): string {
+function getFieldValue(kind: Kind, object: KubeObject, field: string): string {
   if (field === "metadata.name") return object.metadata.name ?? "";
   if (field === "metadata.namespace") return object.metadata.namespace ?? "";
   return kind.selectable?.[field]?.(object) ?? "";

@@ -5,19 +5,19 @@ import type { KubeObject } from "../../kinds/object.js";
 import { SPEC_AND_METADATA, VIEW_VERBS } from "../../kinds/status.js";
 import { validateCommonFields, validateKubeObjectMeta, validateNamesAgain, validateObjectMeta } from "../../kinds/validation/metadata.js";
 import { type NameRule, nameIsDNSSubdomain, nameIsPathSegment } from "../../apimachinery/names.js";
-import { canonicalOf, equalButForEmpty } from "./objects.js";
+import { canonicalize, equalIgnoringEmpty } from "./objects.js";
 
 /** The strategy of a kind, with defaults where the kind defines nothing. Source: the strategies under pkg/registry and rest.Before{Create,Update}. */
 
 /** The view for a subresource name, or undefined. `status: true` is the simple status view: only the status may change, and metadata. */
-export function viewOf(kind: Kind, subresource: string): ViewSubresource | undefined {
+export function getSubresourceView(kind: Kind, subresource: string): ViewSubresource | undefined {
   if (subresource === "status" && kind.status) return kind.status === true ? plainStatus : kind.status;
   return kind.views?.find((v) => v.name === subresource);
 }
 
 /** Whether the kind has this subresource; "" is the object itself. */
 export const hasSubresource = (kind: Kind, name: string): boolean =>
-  name === "" || (name === "scale" ? kind.scale !== undefined : viewOf(kind, name) !== undefined || kind.connect?.some((each) => each.name === name) === true);
+  name === "" || (name === "scale" ? kind.scale !== undefined : getSubresourceView(kind, name) !== undefined || kind.connect?.some((each) => each.name === name) === true);
 
 const plainStatus: ViewSubresource = {
   name: "status",
@@ -33,9 +33,9 @@ const STATUS = [["status"]];
 const SPEC = [["spec"]];
 
 /** The fields that a strategy resets in a write, so that its manager does not own them. */
-export function fieldRulesOf(kind: Kind, subresource: string): FieldRules {
+export function getFieldRules(kind: Kind, subresource: string): FieldRules {
   if (subresource === "") return { resetFields: kind.resetFields ?? (kind.status ? STATUS : undefined), onlyFields: kind.onlyFields };
-  const view = viewOf(kind, subresource);
+  const view = getSubresourceView(kind, subresource);
   // the status of custom objects cannot change metadata
   const reset = subresource === "status" ? (kind.schema.builtIn ? SPEC : SPEC_AND_METADATA) : undefined;
   return { resetFields: view?.resetFields ?? reset, onlyFields: view?.onlyFields };
@@ -49,7 +49,7 @@ export function prepareForCreate(kind: Kind, object: KubeObject, ctx: PrepareCon
 
 export function prepareForUpdate(kind: Kind, subresource: string, object: KubeObject, old: KubeObject, ctx: PrepareContext): void {
   object.metadata.generation = old.metadata.generation;
-  const view = subresource ? viewOf(kind, subresource) : undefined;
+  const view = subresource ? getSubresourceView(kind, subresource) : undefined;
   if (view) view.prepareForUpdate(object, old, ctx);
   else if (kind.prepareForUpdate) kind.prepareForUpdate(object, old, ctx);
   else if (kind.status) object.status = old.status;
@@ -70,8 +70,8 @@ function sameOutsideMetadataAndStatus(kind: Kind, object: KubeObject, old: KubeO
   const names = [...new Set([...Object.keys(object), ...Object.keys(old)])].filter((name) => !OUTSIDE_SPEC.has(name));
   if (names.every((name) => sameJson(object[name], old[name]))) return true;
   // empty lists and maps are not stored; the schema distinguishes them from an empty struct, which is
-  if (!names.every((name) => equalButForEmpty(object[name], old[name]))) return false;
-  const stored = canonicalOf(kind, object);
+  if (!names.every((name) => equalIgnoringEmpty(object[name], old[name]))) return false;
+  const stored = canonicalize(kind, object);
   return names.every((name) => sameJson(stored[name], old[name]));
 }
 
@@ -79,9 +79,9 @@ function sameOutsideMetadataAndStatus(kind: Kind, object: KubeObject, old: KubeO
  * Findings on a new object, first those of its resource's hook (`first`). The generic ones on metadata are added only if the strategy found nothing
  * (rest.BeforeCreate).
  */
-export const validateCreate = (kind: Kind, object: KubeObject, first: readonly FieldError[] = []): FieldError[] => findSome(() => ofNew(kind, object, first));
+export const validateCreate = (kind: Kind, object: KubeObject, first: readonly FieldError[] = []): FieldError[] => findSome(() => collectCreateErrors(kind, object, first));
 
-function ofNew(kind: Kind, object: KubeObject, first: readonly FieldError[]): FieldError[] {
+function collectCreateErrors(kind: Kind, object: KubeObject, first: readonly FieldError[]): FieldError[] {
   if (kind.metadataRules === "apart") {
     const errors = [...first, ...(kind.validate?.(object) ?? [])];
     return errors.length ? errors : validateObjectMeta(object.metadata, kind.namespaced, nameIsPathSegment, "metadata");
@@ -96,11 +96,11 @@ function ofNew(kind: Kind, object: KubeObject, first: readonly FieldError[]): Fi
 
 /** Findings on a changed object. Source: rest.validateCommonFields, then the strategy's ValidateUpdate, which for many kinds validates metadata again. */
 export const validateUpdate = (kind: Kind, subresource: string, object: KubeObject, old: KubeObject, first: readonly FieldError[] = []): FieldError[] =>
-  findSome(() => ofChanged(kind, subresource, object, old, first));
+  findSome(() => collectUpdateErrors(kind, subresource, object, old, first));
 
-function ofChanged(kind: Kind, subresource: string, object: KubeObject, old: KubeObject, first: readonly FieldError[]): FieldError[] {
+function collectUpdateErrors(kind: Kind, subresource: string, object: KubeObject, old: KubeObject, first: readonly FieldError[]): FieldError[] {
   const errors = [...validateCommonFields(object.metadata, old.metadata, kind.namespaced), ...first];
-  const view = subresource ? viewOf(kind, subresource) : undefined;
+  const view = subresource ? getSubresourceView(kind, subresource) : undefined;
   if (view) return [...errors, ...view.validateUpdate(object, old)];
   return [...errors, ...(kind.validateUpdate ? kind.validateUpdate(object, old) : (kind.validate?.(object) ?? []))];
 }

@@ -32,7 +32,7 @@ export interface ReadServices {
 }
 
 /** Objects that are brought up to date only for clients that look at them. */
-export interface LateObjects {
+export interface LazyObjects {
   /** Before a client reads objects of this kind; `namespace`: "" for all. Undefined: they are up to date. */
   read(kind: Kind, namespace: string): Promise<void> | undefined;
   /** A client watches them until the returned function is called. */
@@ -42,7 +42,7 @@ export interface LateObjects {
 /** The data and functions of one cluster that all verbs need. */
 export interface Services extends ReadServices {
   readonly store: Store;
-  readonly late?: LateObjects;
+  readonly late?: LazyObjects;
   /** Throws an ApiError if there is no capacity for a new object with this key. */
   readonly checkCapacity?: (key: string) => void;
   /** Absent: all writes are decided in this thread. */
@@ -52,7 +52,7 @@ export interface Services extends ReadServices {
 }
 
 /** A write of a component in this process, in the form of a request. */
-export interface LongWrite {
+export interface OffloadedWrite {
   readonly method: "POST" | "PATCH" | "DELETE";
   readonly url: string;
   /** The media type of the body. */
@@ -70,20 +70,20 @@ export interface PipelineReplicas {
   /** Whether a change of this object would delay other requests noticeably. */
   isLarge(entry: KeyValue): boolean;
   /** The same for an object that will be written. */
-  hasMuch(object: unknown): boolean;
+  isLargeObject(object: unknown): boolean;
   /** Resolves with the object's type and metadata, or with the whole object. Rejects with an ApiError. */
-  write(write: LongWrite): Promise<KubeObject>;
+  write(write: OffloadedWrite): Promise<KubeObject>;
 }
 
 /** The same for a decision, with the latest state. Admission, hooks and strategies read everything from here, including the user's rights. */
-export interface Deciding extends ReadServices {
+export interface DecisionServices extends ReadServices {
   readonly store: Draft;
   /** The answers to these questions, which are asked at the same time. Without them the decision ends here, and is repeated when they have arrived. */
-  answers<T>(questions: readonly ExternalQuestion<T>[]): T[];
+  answers<T>(calls: readonly ExternalCall<T>[]): T[];
 }
 
 /** A question to a webhook or another server. */
-export interface ExternalQuestion<T = unknown> {
+export interface ExternalCall<T = unknown> {
   /** Everything that the answer depends on: while a write waits, the state may change, and with it the question. */
   readonly text: string;
   /** Has its own timeout. Its error is thrown where the answer is needed. */
@@ -115,7 +115,7 @@ export interface RequestContext {
   /** The client's parameters: CreateOptions and the like without their type. Webhooks get them. */
   readonly options?: { readonly fieldManager?: string; readonly fieldValidation?: string };
   /** Absent: the request waits without a limit. */
-  readonly patience?: RequestDeadline;
+  readonly deadline?: RequestDeadline;
   /** Whether it is part of the server's start: then no webhook is called, because it may need the server. */
   readonly starting?: true;
   /**

@@ -1,7 +1,7 @@
 import { deflateRaw, inflateRawSync } from "node:zlib";
 
 /** A write to a key, and when it expires (milliseconds since the epoch). */
-export interface InLine {
+export interface ExpiryItem {
   readonly key: string;
   readonly revision: number;
   /** NaN where it is not known yet. */
@@ -9,19 +9,19 @@ export interface InLine {
 }
 
 /** The number of items that are compressed together: this takes half a millisecond, and saves nine tenths of the memory. */
-const BLOCK = 512;
+const BLOCK_SIZE = 512;
 /** The number of blocks that are cleaned up at a time: enough to remove items faster than new ones arrive. */
-const TIDIED = 2;
+const BLOCKS_PER_CLEANUP = 2;
 
 /** Consecutive items. Blocks that wait for a long time are compressed. */
-class WaitingBlock {
-  #waiting: readonly InLine[] | string;
+class ExpiryBlock {
+  #waiting: readonly ExpiryItem[] | string;
 
-  constructor(waiting: readonly InLine[]) {
+  constructor(waiting: readonly ExpiryItem[]) {
     this.#waiting = waiting;
   }
 
-  get waiting(): readonly InLine[] {
+  get waiting(): readonly ExpiryItem[] {
     if (typeof this.#waiting !== "string") return this.#waiting;
     const [keys, revisions, dues] = JSON.parse(inflateRawSync(Buffer.from(this.#waiting, "latin1")).toString()) as [string[], number[], (number | null)[]];
     return keys.map((key, i) => ({ key, revision: revisions[i], due: dues[i] ?? Number.NaN }));
@@ -38,20 +38,20 @@ class WaitingBlock {
   }
 }
 
-function compressBlock(waiting: readonly InLine[]): WaitingBlock {
-  const block = new WaitingBlock(waiting);
+function compressBlock(waiting: readonly ExpiryItem[]): ExpiryBlock {
+  const block = new ExpiryBlock(waiting);
   block.compress();
   return block;
 }
 
 /** A queue of items in the order in which they expire. Tens of thousands may wait for an hour. */
-export class WaitingLine {
+export class ExpiryQueue {
   /** The first items; those before `#next` are removed. */
-  #front: readonly InLine[] = [];
+  #front: readonly ExpiryItem[] = [];
   #next = 0;
-  #blocks: WaitingBlock[] = [];
+  #blocks: ExpiryBlock[] = [];
   /** The last items. */
-  #back: InLine[] = [];
+  #back: ExpiryItem[] = [];
   #length = 0;
   /** The next block to clean up. */
   #untidy = 0;
@@ -60,7 +60,7 @@ export class WaitingLine {
     return this.#length;
   }
 
-  get first(): InLine | undefined {
+  get first(): ExpiryItem | undefined {
     if (this.#next === this.#front.length) {
       this.#front = this.#blocks.shift()?.waiting ?? this.#back.splice(0);
       this.#next = 0;
@@ -68,10 +68,10 @@ export class WaitingLine {
     return this.#front[this.#next];
   }
 
-  add(one: InLine): void {
+  add(one: ExpiryItem): void {
     this.#length++;
     this.#back.push(one);
-    if (this.#back.length < BLOCK) return;
+    if (this.#back.length < BLOCK_SIZE) return;
     this.#blocks.push(compressBlock(this.#back));
     this.#back = [];
   }
@@ -84,14 +84,14 @@ export class WaitingLine {
 
   /** Removes some items that are no longer needed. Repeated calls reach all items. */
   tidy(isLive: (key: string, revision: number) => boolean): void {
-    const live = (some: readonly InLine[]): InLine[] => {
+    const live = (some: readonly ExpiryItem[]): ExpiryItem[] => {
       const kept = some.filter(({ key, revision }) => isLive(key, revision));
       this.#length -= some.length - kept.length;
       return kept;
     };
     if (this.#untidy < this.#blocks.length) {
-      const kept = live(this.#blocks.splice(this.#untidy, TIDIED).flatMap(({ waiting }) => waiting));
-      for (let i = 0; i < kept.length; i += BLOCK) this.#blocks.splice(this.#untidy++, 0, compressBlock(kept.slice(i, i + BLOCK)));
+      const kept = live(this.#blocks.splice(this.#untidy, BLOCKS_PER_CLEANUP).flatMap(({ waiting }) => waiting));
+      for (let i = 0; i < kept.length; i += BLOCK_SIZE) this.#blocks.splice(this.#untidy++, 0, compressBlock(kept.slice(i, i + BLOCK_SIZE)));
       return;
     }
     this.#untidy = 0;

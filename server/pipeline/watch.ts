@@ -1,11 +1,11 @@
 import { isConvertedOutside, type Kind, storagePrefix, storedKind } from "../../kinds/kind.js";
 import { CompactedError, type KeyValue, type StoreEvent, type Watcher } from "../../storage/store.js";
 import { type ApiError, bareError, expired, tooLargeResourceVersion } from "../errors.js";
-import { encodeAt, entryOf, needAll, objectOf } from "./objects.js";
+import { encodeAt, toServedEntry, ensureConverted, decodeEntry } from "./objects.js";
 import type { SelectedCollection, Selection } from "./selection.js";
 import type { Services } from "./types.js";
-import { parseVersion } from "./version.js";
-import { type WatchReader, WatchOrder } from "./watchorder.js";
+import { parseResourceVersion } from "./version.js";
+import { type WatchReader, WatchConversionQueue } from "./watchorder.js";
 
 /** One event of a watch. */
 export interface WatchItem {
@@ -31,10 +31,10 @@ export interface WatchSink {
   /** The initial state, which is that of `revision`, is complete. Called only if the client requested it. */
   initialEventsEnd(revision: number): void;
   /** Absent for watchers of kinds that need no conversion webhook. With it, calls come later, in the same order. */
-  readonly patience?: WatchReader;
+  readonly reader?: WatchReader;
 }
 
-export interface Watching extends Watcher {
+export interface ActiveWatch extends Watcher {
   /** Runs a function after all events so far were passed on: at once, unless they must be converted first. */
   afterwards(run: () => void): void;
 }
@@ -44,13 +44,13 @@ export interface Watching extends Watcher {
  * a compacted version. An object that no longer matches the selection is DELETED with its last matching state.
  * Source: cacher.Watch, watchCache.getAllEventsSinceLocked, cacheWatcher.convertToWatchEvent.
  */
-export function watch(services: Services, { kind, namespace, selection }: SelectedCollection, parameters: WatchParameters, sink: WatchSink): Watching {
+export function watch(services: Services, { kind, namespace, selection }: SelectedCollection, parameters: WatchParameters, sink: WatchSink): ActiveWatch {
   const prefix = storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "");
   const { resourceVersion } = parameters;
-  const version = parseVersion(resourceVersion, bareError);
+  const version = parseResourceVersion(resourceVersion, bareError);
   const initial = parameters.sendInitialEvents ?? version === 0;
   if (parameters.sendInitialEvents && version > services.store.revision) throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);
-  const order = sink.patience && isConvertedOutside(kind) ? new WatchOrder(sink.patience) : undefined;
+  const order = sink.reader && isConvertedOutside(kind) ? new WatchConversionQueue(sink.reader) : undefined;
   const inOrder = (run: () => void, bytes = 0): void => (order ? order.add({ run, bytes }) : run());
   let after = version;
   if (initial || version === 0) {
@@ -60,7 +60,7 @@ export function watch(services: Services, { kind, namespace, selection }: Select
     if (parameters.sendInitialEvents) inOrder(() => sink.initialEventsEnd(now.revision));
   }
   try {
-    const onEvents = (events: readonly StoreEvent[]): void => inOrder(() => deliver(kind, selection, events, sink), order && bytesOf(events));
+    const onEvents = (events: readonly StoreEvent[]): void => inOrder(() => deliver(kind, selection, events, sink), order && eventsSize(events));
     const watcher = services.store.watch({ prefix, after, onEvents });
     const leave = services.late?.watch(kind, namespace);
     return {
@@ -78,11 +78,11 @@ export function watch(services: Services, { kind, namespace, selection }: Select
   }
 }
 
-const bytesOf = (events: readonly StoreEvent[]): number => events.reduce((sum, { entry }) => sum + entry.bytes.length, 0);
+const eventsSize = (events: readonly StoreEvent[]): number => events.reduce((sum, { entry }) => sum + entry.bytes.length, 0);
 
 /** The initial state of a watch. */
 function sendInitialState(kind: Kind, selection: Selection, entries: readonly KeyValue[], sink: WatchSink): void {
-  needAll(entries, kind);
+  ensureConverted(entries, kind);
   const items = added(kind, selection, entries);
   // converted objects are available now, but may not be later
   sink.items(isConvertedOutside(kind) ? [...items].values() : items);
@@ -90,8 +90,8 @@ function sendInitialState(kind: Kind, selection: Selection, entries: readonly Ke
 
 function* added(kind: Kind, selection: Selection, entries: readonly KeyValue[]): Iterable<WatchItem | undefined> {
   for (const entry of entries) {
-    const isSelected = selection.everything || selection.matches(objectOf(entry, kind));
-    yield isSelected ? { type: "ADDED", entry: entryOf(entry, kind), encoded: undefined } : undefined;
+    const isSelected = selection.everything || selection.matches(decodeEntry(entry, kind));
+    yield isSelected ? { type: "ADDED", entry: toServedEntry(entry, kind), encoded: undefined } : undefined;
   }
 }
 
@@ -103,36 +103,36 @@ const tooOld = (kind: Kind, { requested, compacted }: CompactedError): ApiError 
 export const tooOldToWatch = (requested: number | string, oldest: number): ApiError => expired(`too old resource version: ${requested || 0} (${oldest})`);
 
 function deliver(kind: Kind, selection: Selection, events: readonly StoreEvent[], sink: WatchSink): void {
-  if (isConvertedOutside(kind)) needAll(entriesOf(events, selection), kind);
+  if (isConvertedOutside(kind)) ensureConverted(entriesToConvert(events, selection), kind);
   const items: WatchItem[] = [];
   for (const event of events) {
-    const item = selection.everything ? plain(kind, event) : selectEvent(kind, selection, event);
+    const item = selection.everything ? toWatchItem(kind, event) : selectEvent(kind, selection, event);
     if (item) items.push(item);
   }
   if (items.length) sink.items(items);
 }
 
 /** The entries that need to be converted. */
-const entriesOf = (events: readonly StoreEvent[], selection: Selection): KeyValue[] =>
+const entriesToConvert = (events: readonly StoreEvent[], selection: Selection): KeyValue[] =>
   events.flatMap(({ entry, previous }) => (selection.everything || !previous ? [entry] : [entry, previous]));
 
-const plain = (kind: Kind, event: StoreEvent): WatchItem => ({
+const toWatchItem = (kind: Kind, event: StoreEvent): WatchItem => ({
   type: event.type === "delete" ? "DELETED" : event.previous ? "MODIFIED" : "ADDED",
-  entry: entryOf(event.entry, kind),
+  entry: toServedEntry(event.entry, kind),
   encoded: event.encoded,
 });
 
 function selectEvent(kind: Kind, selection: Selection, event: StoreEvent): WatchItem | undefined {
-  const was = event.previous !== undefined && selection.matches(objectOf(event.previous, kind));
-  if (event.type === "delete") return was ? plain(kind, event) : undefined;
-  const is = selection.matches(objectOf(event.entry, kind));
+  const was = event.previous !== undefined && selection.matches(decodeEntry(event.previous, kind));
+  if (event.type === "delete") return was ? toWatchItem(kind, event) : undefined;
+  const is = selection.matches(decodeEntry(event.entry, kind));
   const shared = was === (event.previous !== undefined) ? event.encoded : undefined;
-  if (is) return { type: was ? "MODIFIED" : "ADDED", entry: entryOf(event.entry, kind), encoded: shared };
+  if (is) return { type: was ? "MODIFIED" : "ADDED", entry: toServedEntry(event.entry, kind), encoded: shared };
   if (!was) return undefined;
   const last = event.previous as KeyValue;
   // custom objects may be stored in any version
   const form = kind.schema.builtIn ? storedKind(kind) : kind;
-  const { bytes, memo } = encodeAt(objectOf(last, form), event.revision, form.schema);
+  const { bytes, memo } = encodeAt(decodeEntry(last, form), event.revision, form.schema);
   const entry: KeyValue = { ...last, revision: event.revision, bytes: typeof bytes === "string" ? Buffer.from(bytes) : bytes, memo };
-  return { type: "DELETED", entry: entryOf(entry, kind), encoded: undefined };
+  return { type: "DELETED", entry: toServedEntry(entry, kind), encoded: undefined };
 }

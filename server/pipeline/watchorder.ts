@@ -1,9 +1,9 @@
 import { PendingDecision } from "./deciding.js";
 
 /** A watcher with more data than this waiting for conversion is disconnected, and must list again. */
-const MAX_BEHIND_BYTES = 16 * 1024 * 1024;
+const MAX_BUFFERED_BYTES = 16 * 1024 * 1024;
 /** After a failure the conversion is repeated, at first soon, then less often. */
-const FIRST_PAUSE_MS = 200;
+const INITIAL_BACKOFF_MS = 200;
 const LAST_PAUSE_MS = 1000;
 
 interface WatchStep {
@@ -17,28 +17,28 @@ export interface WatchReader {
   /** Resolves after this many milliseconds of real time. */
   pause(ms: number): Promise<void>;
   /** Ends the watch. */
-  cutOff(): void;
+  disconnect(): void;
 }
 
 /**
  * The steps of a watch on a kind with a conversion webhook. Each step waits for those before it, so events stay in order, and none is lost while the webhook
  * fails. Source: apiserver pkg/storage/cacher, whose cache waits and retries.
  */
-export class WatchOrder {
+export class WatchConversionQueue {
   readonly #steps: WatchStep[] = [];
   #bytes = 0;
   #busy = false;
   #stopped = false;
 
-  constructor(private readonly patience: WatchReader) {}
+  constructor(private readonly reader: WatchReader) {}
 
   add(step: WatchStep): void {
     if (this.#stopped) return;
     this.#steps.push(step);
     this.#bytes += step.bytes;
-    if (this.#bytes > MAX_BEHIND_BYTES) {
+    if (this.#bytes > MAX_BUFFERED_BYTES) {
       this.stop();
-      this.patience.cutOff();
+      this.reader.disconnect();
     } else if (!this.#busy) void this.#work();
   }
 
@@ -50,17 +50,17 @@ export class WatchOrder {
   /** Runs synchronously as long as no step has to wait. */
   async #work(): Promise<void> {
     this.#busy = true;
-    let pause = FIRST_PAUSE_MS;
+    let pause = INITIAL_BACKOFF_MS;
     for (let step = this.#steps[0]; step; step = this.#steps[0]) {
       try {
         step.run();
         this.#steps.shift();
         this.#bytes -= step.bytes;
-        pause = FIRST_PAUSE_MS;
+        pause = INITIAL_BACKOFF_MS;
       } catch (error) {
         const answered = error instanceof PendingDecision && (await waitUntilSettled(error.until()));
         if (answered || this.#stopped) continue;
-        await this.patience.pause(pause);
+        await this.reader.pause(pause);
         pause = Math.min(pause * 2, LAST_PAUSE_MS);
       }
     }

@@ -5,13 +5,13 @@ import { createGunzip } from "node:zlib";
 import { internalError } from "../errors.js";
 import type { PodCall } from "../streams/call.js";
 import { toClientHeaders, type ProxyHeaders } from "./headers.js";
-import { type ProxyOrigin, throughProxy } from "./links.js";
-import { canRewrite, pageOf } from "./page.js";
+import { type ProxyOrigin, rewriteUrl } from "./links.js";
+import { canRewrite, rewriteBody } from "./page.js";
 
 /** A request that is passed on to another server. */
 export type ProxyCall = Pick<PodCall, "request" | "reply" | "open">;
 
-interface Returned {
+interface ProxiedResponse {
   readonly status: number;
   readonly headers: ProxyHeaders;
   readonly body: Readable;
@@ -20,7 +20,7 @@ interface Returned {
 }
 
 /** `isPacked`: the API server requested gzip, not the client. Throws ApiErrors. */
-export function toProxyResponse(answer: IncomingMessage, isPacked: boolean, origin: ProxyOrigin): Returned {
+export function toProxyResponse(answer: IncomingMessage, isPacked: boolean, origin: ProxyOrigin): ProxiedResponse {
   const headers = toClientHeaders(answer.rawHeaders);
   const made = { status: answer.statusCode ?? 0, headers, trailers: () => answer.trailers };
   let body: Readable = answer;
@@ -31,7 +31,7 @@ export function toProxyResponse(answer: IncomingMessage, isPacked: boolean, orig
   }
   const [location] = headers.get("Location") ?? [];
   if (location) {
-    const link = throughProxy(Buffer.from(location, "latin1").toString(), origin);
+    const link = rewriteUrl(Buffer.from(location, "latin1").toString(), origin);
     if (typeof link !== "string") throw internalError(`error trying to parse Location header: ${link.error}`);
     headers.set("Location", [link]);
     return { ...made, body };
@@ -39,10 +39,10 @@ export function toProxyResponse(answer: IncomingMessage, isPacked: boolean, orig
   const encoding = headers.get("Content-Encoding")?.[0] ?? "";
   if (!canRewrite(headers.get("Content-Type")?.[0] ?? "", encoding)) return { ...made, body };
   headers.delete("Content-Length");
-  return { ...made, body: Readable.from(pageOf(body, encoding, origin), { objectMode: false }) };
+  return { ...made, body: Readable.from(rewriteBody(body, encoding, origin), { objectMode: false }) };
 }
 
-export function sendBack({ reply, open }: ProxyCall, { status, headers, body, trailers }: Returned): void {
+export function sendProxyResponse({ reply, open }: ProxyCall, { status, headers, body, trailers }: ProxiedResponse): void {
   const response = reply.raw;
   // the client gets the cache headers of both servers
   for (const [name, value] of Object.entries(reply.getHeaders())) if (value !== undefined) response.setHeader(name, value as string);

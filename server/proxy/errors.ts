@@ -8,7 +8,7 @@ const DIALLED: Readonly<Record<string, string>> = {
   ETIMEDOUT: "i/o timeout",
 };
 
-export const hostOf = ({ address, port }: Pick<ProxyLocation, "address" | "port">): string =>
+export const formatHost = ({ address, port }: Pick<ProxyLocation, "address" | "port">): string =>
   `${address.includes(":") ? `[${address}]` : address}${port && `:${port}`}`;
 
 export const portOf = ({ port, isSecure }: ProxyLocation): number => Number(port || (isSecure ? 443 : 80));
@@ -24,7 +24,7 @@ interface ProxyFailure {
 export function dialError(place: ProxyLocation, { code = "", message }: ProxyFailure): string {
   const port = portOf(place);
   if (port > 65535) return `dial tcp: address ${port}: invalid port`;
-  return `dial tcp ${hostOf({ ...place, port: String(port) })}: ${DIALLED[code] ?? message}`;
+  return `dial tcp ${formatHost({ ...place, port: String(port) })}: ${DIALLED[code] ?? message}`;
 }
 
 /** Source: net/http ReadResponse. */
@@ -36,7 +36,7 @@ function malformed(line: string): string {
 }
 
 /** The error of a connection without a valid answer. */
-export function answerError({ code = "", message, rawPacket }: ProxyFailure): string {
+export function responseError({ code = "", message, rawPacket }: ProxyFailure): string {
   if (code.startsWith("HPE_")) return `net/http: HTTP/1.x transport connection broken: ${malformed(rawPacket?.toString("latin1").split(/\r?\n/)[0] ?? "")}`;
   if (code === "EPROTO" || code.startsWith("ERR_SSL")) return "http: server gave HTTP response to HTTPS client";
   return code === "ECONNRESET" ? "EOF" : message;

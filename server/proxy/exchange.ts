@@ -3,7 +3,7 @@ import { type ClientRequest, type IncomingMessage, request } from "node:http";
 import type { Duplex } from "node:stream";
 import { connect as connectTls } from "node:tls";
 import type { StreamingRuntime } from "../streams/pods.js";
-import { dialError, hostOf, portOf } from "./errors.js";
+import { dialError, formatHost, portOf } from "./errors.js";
 import { type ProxyHeaders, sortHeaders } from "./headers.js";
 import type { ProxyLocation } from "./places.js";
 
@@ -32,14 +32,14 @@ export interface ProxyTransport {
   /** Throws DialError. */
   connect(): Promise<Duplex>;
   /** Changes the headers of the request. */
-  dress?(headers: ProxyHeaders): void;
+  addHeaders?(headers: ProxyHeaders): void;
   /** Whether redirects are forbidden. */
   readonly isFinal?: boolean;
   /** The timeout for the answer, in milliseconds. */
   readonly limitMs?: number;
 }
 
-export const wayTo = (pods: StreamingRuntime, place: ProxyLocation): ProxyTransport => ({ host: hostOf(place), connect: () => dial(pods, place) });
+export const createTransport = (pods: StreamingRuntime, place: ProxyLocation): ProxyTransport => ({ host: formatHost(place), connect: () => dial(pods, place) });
 
 interface ProxyRequest {
   readonly method: string;
@@ -50,7 +50,7 @@ interface ProxyRequest {
   readonly isPacked?: boolean;
 }
 
-export interface Upgraded {
+export interface UpgradedResponse {
   readonly response: IncomingMessage;
   readonly connection: Duplex;
   readonly head: Buffer;
@@ -59,17 +59,17 @@ export interface Upgraded {
 export interface ProxyExchange {
   /** The body is written to it, and it must be ended. */
   readonly request: ClientRequest;
-  readonly answer: Promise<IncomingMessage | Upgraded>;
+  readonly answer: Promise<IncomingMessage | UpgradedResponse>;
 }
 
-export function ask(connection: Duplex, { method, target, headers, isPacked }: ProxyRequest): ProxyExchange {
+export function sendProxyRequest(connection: Duplex, { method, target, headers, isPacked }: ProxyRequest): ProxyExchange {
   const asked = request({ createConnection: () => connection as never, method, path: target, setHost: false, maxHeaderSize: MAX_HEAD_BYTES });
   // Go sends no header for keep-alive connections
   asked.removeHeader("connection");
   for (const [name, values] of sortHeaders(headers)) asked.setHeader(name, values.length === 1 ? (values[0] as string) : values);
   // Go adds this header last
   if (isPacked) asked.setHeader("Accept-Encoding", "gzip");
-  const answer = new Promise<IncomingMessage | Upgraded>((resolve, reject) => {
+  const answer = new Promise<IncomingMessage | UpgradedResponse>((resolve, reject) => {
     asked.on("response", resolve);
     asked.on("upgrade", (response, socket, head) => resolve({ response, connection: socket, head }));
     asked.on("error", reject);

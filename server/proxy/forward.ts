@@ -2,10 +2,10 @@
 import type { IncomingMessage } from "node:http";
 import path from "node:path";
 import type { Readable } from "node:stream";
-import { announcesBody } from "../http/receivebody.js";
-import { type ProxyCall, toProxyResponse, sendBack } from "./answer.js";
-import { answerError } from "./errors.js";
-import { ask, ProxyDialError, type ProxyExchange, type ProxyTransport } from "./exchange.js";
+import { hasBodyHeaders } from "../http/receivebody.js";
+import { type ProxyCall, toProxyResponse, sendProxyResponse } from "./answer.js";
+import { responseError } from "./errors.js";
+import { sendProxyRequest, ProxyDialError, type ProxyExchange, type ProxyTransport } from "./exchange.js";
 import { readRequestHeaders, type ProxyHeaders, toForwardedHeaders } from "./headers.js";
 import { serviceUnavailable } from "./places.js";
 
@@ -21,9 +21,9 @@ interface ForwardTarget {
 const BODILESS = ["GET", "HEAD", "DELETE", "OPTIONS"];
 
 /** The headers as Go's transport sends them. `isPacked`: the client has not requested gzip, and must not get it. */
-function outgoing(raw: IncomingMessage, uri: string): { headers: ProxyHeaders; isPacked: boolean; hasBody: boolean } {
+function outgoingHeaders(raw: IncomingMessage, uri: string): { headers: ProxyHeaders; isPacked: boolean; hasBody: boolean } {
   const isChunked = raw.headers["transfer-encoding"] !== undefined;
-  const hasBody = announcesBody(raw);
+  const hasBody = hasBodyHeaders(raw);
   const headers = toForwardedHeaders(readRequestHeaders(raw), uri);
   if (isChunked) headers.set("Transfer-Encoding", ["chunked"]);
   else if (!hasBody && BODILESS.includes(raw.method ?? "")) headers.delete("Content-Length");
@@ -35,28 +35,28 @@ function outgoing(raw: IncomingMessage, uri: string): { headers: ProxyHeaders; i
 /** The error for a redirect. Source: UpgradeAwareHandler.ServeHTTP, RejectForwardingRedirects. */
 const REDIRECTED = "the backend attempted to redirect this request, which is not permitted";
 
-export async function forward(call: ProxyCall, way: ProxyTransport, { path: target, query, prefix }: ForwardTarget): Promise<void> {
+export async function forward(call: ProxyCall, transport: ProxyTransport, { path: target, query, prefix }: ForwardTarget): Promise<void> {
   const { request, reply } = call;
   const { raw } = request;
   const uri = path.posix.join(prefix, target);
-  const { headers, isPacked, hasBody } = outgoing(raw, uri);
+  const { headers, isPacked, hasBody } = outgoingHeaders(raw, uri);
   const unreachable = (error: Error): never => {
-    throw serviceUnavailable(`error trying to reach service: ${error instanceof ProxyDialError ? error.message : answerError(error)}`);
+    throw serviceUnavailable(`error trying to reach service: ${error instanceof ProxyDialError ? error.message : responseError(error)}`);
   };
-  way.dress?.(headers);
-  const connection = await way.connect().catch(unreachable);
-  const exchange = ask(connection, { method: request.method, target: target + query, headers, isPacked });
+  transport.addHeaders?.(headers);
+  const connection = await transport.connect().catch(unreachable);
+  const exchange = sendProxyRequest(connection, { method: request.method, target: target + query, headers, isPacked });
   reply.raw.once("close", () => exchange.request.destroy());
   send(exchange, hasBody ? raw : undefined, request.body);
-  const limit = way.limitMs && setTimeout(() => exchange.request.destroy(new Error("context deadline exceeded")), way.limitMs);
+  const limit = transport.limitMs && setTimeout(() => exchange.request.destroy(new Error("context deadline exceeded")), transport.limitMs);
   const answer = (await exchange.answer.catch(unreachable).finally(() => clearTimeout(limit))) as IncomingMessage;
   const { statusCode = 0 } = answer;
-  if (way.isFinal && statusCode >= 300 && statusCode < 400 && answer.headers.location) {
+  if (transport.isFinal && statusCode >= 300 && statusCode < 400 && answer.headers.location) {
     answer.destroy();
     return void reply.code(502).header("content-type", "text/plain; charset=utf-8").send(REDIRECTED);
   }
-  const origin = { host: way.host, asked: raw.headers.host ?? "", prefix };
-  sendBack(call, toProxyResponse(answer, isPacked, origin));
+  const origin = { host: transport.host, asked: raw.headers.host ?? "", prefix };
+  sendProxyResponse(call, toProxyResponse(answer, isPacked, origin));
 }
 
 function send({ request }: ProxyExchange, body: Readable | undefined, read: unknown): void {

@@ -20,7 +20,7 @@ export const escapedKey = (key: string): string =>
     .replace(ILLEGAL, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`);
 
 /** Reads Node's `rawHeaders`: names and values in turn. */
-export function headersOf(raw: readonly string[]): ProxyHeaders {
+export function parseRawHeaders(raw: readonly string[]): ProxyHeaders {
   const headers: ProxyHeaders = new Map();
   for (let i = 0; i < raw.length; i += 2) {
     const name = canonical(raw[i] ?? "");
@@ -32,22 +32,22 @@ export function headersOf(raw: readonly string[]): ProxyHeaders {
 }
 
 /** Headers that apply only to one connection. Source: hopHeaders. */
-const HOP = ["Connection", "Proxy-Connection", "Keep-Alive", "Proxy-Authenticate", "Proxy-Authorization", "Te", "Trailer", "Transfer-Encoding", "Upgrade"];
+const HOP_BY_HOP_HEADERS = ["Connection", "Proxy-Connection", "Keep-Alive", "Proxy-Authenticate", "Proxy-Authorization", "Te", "Trailer", "Transfer-Encoding", "Upgrade"];
 
 const listed = (values: readonly string[] = []): string[] => values.flatMap((value) => value.split(",")).map((one) => one.trim());
 
 export function removeHopByHop(headers: ProxyHeaders): void {
   for (const name of listed(headers.get("Connection"))) headers.delete(canonical(name));
-  for (const name of HOP) headers.delete(name);
+  for (const name of HOP_BY_HOP_HEADERS) headers.delete(name);
 }
 
 /** Headers that only the API server may see: authentication and impersonation remove the ones that they have read. */
-const SHOWN = /^(?:Authorization|X-Remote-(?:User|Uid|Group|Extra-.*)|Impersonate-(?:User|Uid|Group|Extra-.*))$/;
+const AUTH_HEADERS = /^(?:Authorization|X-Remote-(?:User|Uid|Group|Extra-.*)|Impersonate-(?:User|Uid|Group|Extra-.*))$/;
 
 /** The headers of a request without those that only the API server may see. */
 export function readRequestHeaders({ rawHeaders, headers: { "sec-websocket-protocol": protocols }, socket }: IncomingMessage): ProxyHeaders {
-  const headers = headersOf(rawHeaders);
-  for (const name of headers.keys()) if (SHOWN.test(name)) headers.delete(name);
+  const headers = parseRawHeaders(rawHeaders);
+  for (const name of headers.keys()) if (AUTH_HEADERS.test(name)) headers.delete(name);
   // authentication has removed a token from it
   if (protocols) headers.set("Sec-Websocket-Protocol", [protocols]);
   const peer = socket.remoteAddress;
@@ -76,7 +76,7 @@ const CORS = ["Credentials", "Headers", "Methods", "Origin"].map((what) => `Acce
 
 /** The headers of an answer that are passed back to the client. */
 export function toClientHeaders(raw: readonly string[]): ProxyHeaders {
-  const headers = headersOf(raw);
+  const headers = parseRawHeaders(raw);
   removeHopByHop(headers);
   for (const name of CORS) headers.delete(name);
   return headers;

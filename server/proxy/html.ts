@@ -163,7 +163,7 @@ const MARKUP = /<[A-Za-z/!?]/g;
 const COMMENT_END = /--!?>/g;
 
 /** The end of text that begins with `<!`, `<?` or `</` and is not a tag. */
-function remarkEnd(text: string, start: number): number {
+function commentEnd(text: string, start: number): number {
   if (text.startsWith("<!--", start)) {
     const short = /^<!---?>/.exec(text.slice(start, start + 6));
     if (short) return start + short[0].length;
@@ -184,7 +184,7 @@ export function rewritePage(text: string, rewrite: (url: string) => string): str
     const isStart = /[A-Za-z]/.test(text[start + 1] ?? "");
     out.push(text.slice(done, start));
     if (!isStart && !isEnd) {
-      done = remarkEnd(text, start);
+      done = commentEnd(text, start);
       out.push(text.slice(start, done));
       continue;
     }

@@ -1,12 +1,12 @@
 /** Proxies requests to programs in the cluster: `pods/proxy`, `services/proxy` and `nodes/proxy`. Source: apimachinery pkg/util/proxy UpgradeAwareHandler. */
 import { escapePath } from "../../apimachinery/url.js";
-import { connectionOf } from "../http/upgrade.js";
+import { getUpgradeConnection } from "../http/upgrade.js";
 import type { PodCall } from "../streams/call.js";
-import { refusePlainly } from "../streams/refusals.js";
+import { sendKubeletError } from "../streams/refusals.js";
 import { normalizeProxyPath } from "./names.js";
-import { wayTo } from "./exchange.js";
+import { createTransport } from "./exchange.js";
 import { forward } from "./forward.js";
-import { placeOf } from "./places.js";
+import { resolveProxyLocation } from "./places.js";
 import { upgrade } from "./upgrade.js";
 
 /**
@@ -17,11 +17,11 @@ const PANIC = "This request caused apiserver to panic. Look in the logs for deta
 /** `resource`: pods, services or nodes; `given`: the path after `/proxy`. Throws ApiErrors before the first byte of an answer. */
 export async function serveProxy(call: PodCall, resource: string, given: string): Promise<void> {
   const { services, namespace, name, request, reply } = call;
-  const place = placeOf(services, resource, namespace, name);
-  if (!/^\d*$/.test(place.port)) return refusePlainly(call, 500, PANIC);
+  const place = resolveProxyLocation(services, resource, namespace, name);
+  if (!/^\d*$/.test(place.port)) return sendKubeletError(call, 500, PANIC);
   const path = normalizeProxyPath(given);
-  const way = wayTo(call.pods, place);
-  const connection = connectionOf(request.raw);
+  const way = createTransport(call.pods, place);
+  const connection = getUpgradeConnection(request.raw);
   // the query is dropped, because upstream's location has none
   if (connection) return upgrade(call, way, connection, escapePath(path) || "/");
   const at = request.url.indexOf("?");

@@ -15,7 +15,7 @@ export interface ProxyOrigin {
 const FRAGMENT = /[^A-Za-z0-9\-._~$&+,/:;=?@!()*'%[\]]+/gu;
 
 /** Source: net/url String. */
-function textOf(url: GoURL, given: string): string {
+function formatUrl(url: GoURL, given: string): string {
   const [head = "", ...fragment] = given.split("#");
   const authority = url.host || url.user !== undefined ? `//${url.user === undefined ? "" : `${url.user}@`}${url.host}` : url.scheme ? "//" : "";
   const own = escapedPath(url);
@@ -26,15 +26,15 @@ function textOf(url: GoURL, given: string): string {
 }
 
 /** The link through the proxy, or unchanged if it leads to another host. Throws when the text is not a URL. */
-export function throughProxy(text: string, { host, asked, prefix }: ProxyOrigin): string | { readonly error: string } {
+export function rewriteUrl(text: string, { host, asked, prefix }: ProxyOrigin): string | { readonly error: string } {
   const url = parseURL(text);
   if ("error" in url) return url;
   const isElsewhere = url.host !== "" && url.host !== host && url.host !== asked;
   // URLs such as `mailto:` have no path
   if (url.scheme && !url.host && !url.path) return text;
-  if (isElsewhere || !url.path.startsWith("/")) return textOf(url, text);
+  if (isElsewhere || !url.path.startsWith("/")) return formatUrl(url, text);
   const kept = url.host !== "" && url.host === asked ? url : { ...url, scheme: "", host: "" };
-  if (url.path.startsWith(prefix)) return textOf(kept, text);
+  if (url.path.startsWith(prefix)) return formatUrl(kept, text);
   const joined = path.posix.join(prefix, url.path);
-  return textOf({ ...kept, path: joined, rawPath: escapePath(joined) }, text);
+  return formatUrl({ ...kept, path: joined, rawPath: escapePath(joined) }, text);
 }

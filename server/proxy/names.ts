@@ -17,7 +17,7 @@ export function splitSchemeNamePort(id: string): SchemeNamePort | undefined {
 }
 
 /** The path after `/proxy`, with the request's trailing slash. Source: apiserver pkg/endpoints/handlers getRequestOptions. */
-export function pathBehind(rest: string, pathname: string): string {
+export function getProxyPath(rest: string, pathname: string): string {
   const behind = rest === "" || rest.startsWith("/") ? rest : `/${rest}`;
   return pathname.endsWith("/") && !behind.endsWith("/") ? `${behind}/` : behind;
 }

@@ -3,11 +3,11 @@ import type { Readable } from "node:stream";
 import { promisify } from "node:util";
 import { deflateRaw, gunzip, gzip, inflateRaw } from "node:zlib";
 import { rewritePage } from "./html.js";
-import { type ProxyOrigin, throughProxy } from "./links.js";
+import { type ProxyOrigin, rewriteUrl } from "./links.js";
 
 /** Larger pages stay unchanged, because a page is rewritten as a whole. */
-const MOST_BYTES = 8 * 1024 * 1024;
-const LIMIT = { maxOutputLength: MOST_BYTES };
+const MAX_BYTES = 8 * 1024 * 1024;
+const LIMIT = { maxOutputLength: MAX_BYTES };
 
 type Code = (bytes: Buffer) => Promise<Buffer>;
 const same: Code = async (bytes) => bytes;
@@ -25,7 +25,7 @@ function linkAt(origin: ProxyOrigin): (url: string) => string {
     // biome-ignore lint/suspicious/noControlCharactersInRegex: most links
     const isAscii = /^[\x00-\x7f]*$/.test(url);
     if (!isAscii && !isUtf8(url)) return url;
-    const link = throughProxy(isAscii ? url : Buffer.from(url, "latin1").toString("utf8"), origin);
+    const link = rewriteUrl(isAscii ? url : Buffer.from(url, "latin1").toString("utf8"), origin);
     return typeof link === "string" ? Buffer.from(link).toString("latin1") : url;
   };
 }
@@ -39,13 +39,13 @@ async function rewritten(page: Buffer, encoding: string, origin: ProxyOrigin): P
 }
 
 /** The rewritten body of an answer for which `canRewrite` is true. */
-export async function* pageOf(body: Readable, encoding: string, origin: ProxyOrigin): AsyncGenerator<Buffer> {
+export async function* rewriteBody(body: Readable, encoding: string, origin: ProxyOrigin): AsyncGenerator<Buffer> {
   const pieces: Buffer[] = [];
   let size = 0;
   for await (const piece of body as AsyncIterable<Buffer>) {
     size += piece.length;
-    if (size <= MOST_BYTES) pieces.push(piece);
+    if (size <= MAX_BYTES) pieces.push(piece);
     else yield* [...pieces.splice(0), piece];
   }
-  if (size <= MOST_BYTES) yield rewritten(Buffer.concat(pieces), encoding, origin);
+  if (size <= MAX_BYTES) yield rewritten(Buffer.concat(pieces), encoding, origin);
 }

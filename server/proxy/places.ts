@@ -10,7 +10,7 @@ import { quote } from "../../apimachinery/field.js";
 import type { Kind } from "../../kinds/kind.js";
 import type { EndpointAddress, Endpoints, Node, Pod, Service } from "../../kinds/schema/api/core.v1.js";
 import { isGlobalUnicast } from "../../apimachinery/addresses.js";
-import { type ApiError, badRequest, bareError, custom } from "../errors.js";
+import { type ApiError, badRequest, bareError, customError } from "../errors.js";
 import { get } from "../pipeline/get.js";
 import type { Services } from "../pipeline/types.js";
 import { type SchemeNamePort, splitSchemeNamePort } from "./names.js";
@@ -26,7 +26,7 @@ export interface ProxyLocation {
 /** Finds the target of a request in the cluster. Throws ApiErrors. */
 type Locate = (services: Services, namespace: string, named: SchemeNamePort, id: string) => ProxyLocation;
 
-export const serviceUnavailable = (message: string): ApiError => custom(503, "ServiceUnavailable", message);
+export const serviceUnavailable = (message: string): ApiError => customError(503, "ServiceUnavailable", message);
 
 const read = <T>(services: Services, kind: Kind, namespace: string, name: string): T =>
   get(services, { kind, namespace, name, subresource: "" }).object as unknown as T;
@@ -40,14 +40,14 @@ const pods: Locate = (services, namespace, { scheme, name, port }) => {
 };
 
 /** Whether an endpoint is a pod that still has this address: only such endpoints get requests. */
-function isOfPod(services: Services, namespace: string, { ip, targetRef }: EndpointAddress): boolean {
+function isValidPodEndpoint(services: Services, namespace: string, { ip, targetRef }: EndpointAddress): boolean {
   if (targetRef?.namespace !== namespace || !targetRef.name) return false;
   const entry = services.store.get(`/registry/pods/${namespace}/${targetRef.name}`);
   return entry !== undefined && (read<Pod>(services, POD, namespace, targetRef.name).status?.podIPs ?? []).some((one) => one.ip === ip);
 }
 
 /** All items, beginning with a random one. */
-function fromAny<T>(all: readonly T[], random: () => number): readonly T[] {
+function rotateRandomly<T>(all: readonly T[], random: () => number): readonly T[] {
   const first = all.length > 1 ? Math.floor(random() * all.length) : 0;
   return [...all.slice(first), ...all.slice(0, first)];
 }
@@ -62,9 +62,9 @@ const services: Locate = (server, namespace, { scheme, name, port }, id) => {
   const { subsets } = read<Endpoints>(server, ENDPOINTS, namespace, name);
   if (!subsets?.length) throw serviceUnavailable(`no endpoints available for service ${quote(name)}`);
   const random = (): number => server.random();
-  for (const { addresses = [], ports = [] } of fromAny(subsets, random)) {
+  for (const { addresses = [], ports = [] } of rotateRandomly(subsets, random)) {
     const target = ports.find((one) => (one.name ?? "") === portName);
-    const found = target && fromAny(addresses, random).find((one) => isOfPod(server, namespace, one));
+    const found = target && rotateRandomly(addresses, random).find((one) => isValidPodEndpoint(server, namespace, one));
     if (found) return { isSecure: scheme === "https", address: found.ip, port: String(target.port) };
   }
   throw serviceUnavailable(`no endpoints available for service ${quote(id)}`);
@@ -87,7 +87,7 @@ const nodes: Locate = (server, _, { scheme, name, port }) => {
 const WAYS: Readonly<Record<string, Locate>> = { pods, services, nodes };
 
 /** `id`: the name with scheme and port, as in the path. */
-export function placeOf(server: Services, resource: string, namespace: string, id: string): ProxyLocation {
+export function resolveProxyLocation(server: Services, resource: string, namespace: string, id: string): ProxyLocation {
   const named = splitSchemeNamePort(id);
   if (!named) throw badRequest(`invalid ${resource.slice(0, -1)} request ${quote(id)}`);
   return (WAYS[resource] as Locate)(server, namespace, named, id);

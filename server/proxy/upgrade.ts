@@ -4,21 +4,21 @@ import type { Duplex } from "node:stream";
 import { bareError } from "../errors.js";
 import type { UpgradeConnection } from "../http/upgrade.js";
 import type { ProxyCall } from "./answer.js";
-import { answerError } from "./errors.js";
-import { ask, ProxyDialError, type ProxyTransport } from "./exchange.js";
-import { readRequestHeaders, headersOf, removeHopByHop } from "./headers.js";
+import { responseError } from "./errors.js";
+import { sendProxyRequest, ProxyDialError, type ProxyTransport } from "./exchange.js";
+import { readRequestHeaders, parseRawHeaders, removeHopByHop } from "./headers.js";
 
 const refuse = (error: Error): never => {
-  throw bareError(error instanceof ProxyDialError ? `error dialing backend: ${error.message}` : answerError(error));
+  throw bareError(error instanceof ProxyDialError ? `error dialing backend: ${error.message}` : responseError(error));
 };
 
-export async function upgrade(call: ProxyCall, way: ProxyTransport, { socket, head }: UpgradeConnection, target: string): Promise<void> {
+export async function upgrade(call: ProxyCall, transport: ProxyTransport, { socket, head }: UpgradeConnection, target: string): Promise<void> {
   const { request, reply, open } = call;
   const headers = readRequestHeaders(request.raw);
   if (!headers.has("User-Agent")) headers.set("User-Agent", ["Go-http-client/1.1"]);
-  way.dress?.(headers);
-  const connection = await way.connect().catch(refuse);
-  const asked = ask(connection, { method: request.method, target, headers });
+  transport.addHeaders?.(headers);
+  const connection = await transport.connect().catch(refuse);
+  const asked = sendProxyRequest(connection, { method: request.method, target, headers });
   asked.request.end();
   const answer = await asked.answer.catch(refuse);
   const response = "response" in answer ? answer.response : answer;
@@ -39,29 +39,29 @@ export async function upgrade(call: ProxyCall, way: ProxyTransport, { socket, he
     connection.destroy();
   });
   if ("response" in answer) {
-    socket.write(Buffer.concat([headOf(response, response.rawHeaders), answer.head]));
-    join(socket, head, answer.connection);
+    socket.write(Buffer.concat([serializeResponseHead(response, response.rawHeaders), answer.head]));
+    pipeConnections(socket, head, answer.connection);
   } else {
-    socket.write(headOf(response, withoutBodyForm(response.rawHeaders)));
+    socket.write(serializeResponseHead(response, withoutBodyForm(response.rawHeaders)));
     response.pipe(socket);
   }
 }
 
-const headOf = ({ statusCode, statusMessage }: IncomingMessage, raw: readonly string[]): Buffer => {
+const serializeResponseHead = ({ statusCode, statusMessage }: IncomingMessage, raw: readonly string[]): Buffer => {
   const lines = raw.flatMap((name, i) => (i % 2 === 0 ? [`${name}: ${raw[i + 1]}\r\n`] : []));
   return Buffer.from(`HTTP/1.1 ${statusCode} ${statusMessage}\r\n${lines.join("")}\r\n`, "latin1");
 };
 
 /** Removes the headers about the body's form: the body ends with the connection. */
 function withoutBodyForm(raw: readonly string[]): string[] {
-  const headers = headersOf(raw);
+  const headers = parseRawHeaders(raw);
   removeHopByHop(headers);
   headers.set("Connection", ["close"]);
   return [...headers].flatMap(([name, values]) => values.flatMap((value) => [name, value]));
 }
 
 /** Passes data in both directions until one side ends. `sent`: data that the client has sent already. */
-export function join(socket: Duplex, sent: Buffer, connection: Duplex): void {
+export function pipeConnections(socket: Duplex, sent: Buffer, connection: Duplex): void {
   if (sent.length > 0) connection.write(sent);
   connection.on("error", () => socket.destroy());
   connection.on("close", () => socket.end());

@@ -3,11 +3,11 @@
  * clusters also have several over one etcd. A thread handles one request at a time, starts when none is free, and ends after some idle time.
  */
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { patienceOf } from "../http/patience.js";
+import { getRequestDeadline } from "../http/patience.js";
 import type { KubeObject } from "../../kinds/object.js";
 import type { KeyValue } from "../../storage/store.js";
 import { ApiError } from "../errors.js";
-import type { LongWrite, PipelineReplicas, UserInfo } from "../pipeline/types.js";
+import type { OffloadedWrite, PipelineReplicas, UserInfo } from "../pipeline/types.js";
 import type { ReplicaResponse, ReplicaRequest } from "./messages.js";
 import { ReplicaThread, type ReplicaThreadOptions } from "./thread.js";
 import { hasManyValues, isLarge } from "./weight.js";
@@ -18,7 +18,7 @@ const MOST = 4;
 const IDLE_MS = 30_000;
 
 /** Headers for the connection and for authentication, which the first server has handled. */
-const SETTLED = new Set(["authorization", "connection", "content-length", "cookie", "expect", "keep-alive", "transfer-encoding", "upgrade"]);
+const STRIPPED_HEADERS = new Set(["authorization", "connection", "content-length", "cookie", "expect", "keep-alive", "transfer-encoding", "upgrade"]);
 
 export class ReplicaPool implements PipelineReplicas {
   readonly #threads = new Set<ReplicaThread>();
@@ -32,7 +32,7 @@ export class ReplicaPool implements PipelineReplicas {
   /** Answers an authorized request, as the first server would. */
   async serve(request: FastifyRequest, reply: FastifyReply, user: UserInfo, query: URLSearchParams): Promise<void> {
     const { audit, method, url, body } = request;
-    const headers = Object.fromEntries(Object.entries(request.headers).filter(([name]) => !SETTLED.has(name) && !name.startsWith("impersonate-")));
+    const headers = Object.fromEntries(Object.entries(request.headers).filter(([name]) => !STRIPPED_HEADERS.has(name) && !name.startsWith("impersonate-")));
     const answered = await this.#ask({ method, url, headers, body: body as Buffer | undefined, user, audit: audit?.wants }, query);
     for (const one of answered.told) {
       if (one.what === "annotate") audit?.annotate(...one.given);
@@ -49,11 +49,11 @@ export class ReplicaPool implements PipelineReplicas {
     return isLarge(entry);
   }
 
-  hasMuch(object: unknown): boolean {
+  isLargeObject(object: unknown): boolean {
     return hasManyValues(object);
   }
 
-  async write({ method, url, type, body, isWhole, user, userAgent, annotate }: LongWrite): Promise<KubeObject> {
+  async write({ method, url, type, body, isWhole, user, userAgent, annotate }: OffloadedWrite): Promise<KubeObject> {
     const headers = { accept: isWhole ? "application/json" : METADATA, "content-type": type, "user-agent": userAgent };
     const asked: ReplicaRequest = { method, url, headers, body: Buffer.from(body), user, trusted: true, audit: annotate && "Metadata" };
     const { code, body: text, told } = await this.#ask(asked, new URLSearchParams());
@@ -70,7 +70,7 @@ export class ReplicaPool implements PipelineReplicas {
 
   /** Ends when the client disconnects, because some requests would take very long, on a real server too. */
   async #ask(asked: ReplicaRequest, query: URLSearchParams): Promise<ReplicaResponse> {
-    const { until, over } = patienceOf(query);
+    const { until, over } = getRequestDeadline(query);
     const thread = await this.#take();
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<never>((_, reject) => {

@@ -3,8 +3,8 @@ import {
   type ReplicaResponse,
   type ReplicaRequest,
   type ReplicaCall,
-  errorOf,
-  failureOf,
+  deserializeError,
+  serializeError,
   type WatchMessage,
   type ReplicaOrigin,
   type ReplicaResult,
@@ -15,17 +15,17 @@ type OriginMethod = keyof ReplicaOrigin;
 type OriginArguments<N extends OriginMethod> = Parameters<ReplicaOrigin[N]>;
 type OriginResult<N extends OriginMethod> = Awaited<ReturnType<ReplicaOrigin[N]>>;
 
-interface UnansweredCall {
+interface PendingReplicaCall {
   resolve(value: unknown): void;
   reject(error: unknown): void;
 }
 
 /** The thread's connection to the first server. */
-export class ReplicaLine {
+export class ReplicaChannel {
   readonly #port: MessagePort;
   readonly #now: MessagePort;
   readonly #signal: Int32Array;
-  readonly #open = new Map<number, UnansweredCall>();
+  readonly #open = new Map<number, PendingReplicaCall>();
   #last = 0;
 
   constructor({ port, now, signal }: ReplicaSetup) {
@@ -40,14 +40,14 @@ export class ReplicaLine {
     this.#port.postMessage({ id: 0, name, given, isNow: true } satisfies ReplicaCall);
     Atomics.wait(this.#signal, 0, 0);
     const { value, error } = (receiveMessageOnPort(this.#now) as { message: ReplicaResult }).message;
-    if (error) throw errorOf(error);
+    if (error) throw deserializeError(error);
     return value as OriginResult<N>;
   }
 
   ask<N extends OriginMethod>(name: N, ...given: OriginArguments<N>): Promise<OriginResult<N>> {
     const id = ++this.#last;
     return new Promise((resolve, reject) => {
-      this.#open.set(id, { resolve: resolve as UnansweredCall["resolve"], reject });
+      this.#open.set(id, { resolve: resolve as PendingReplicaCall["resolve"], reject });
       this.#port.postMessage({ id, name, given } satisfies ReplicaCall);
     });
   }
@@ -64,7 +64,7 @@ export class ReplicaLine {
       if ("method" in message) return void this.#answer(serve(message));
       const open = this.#open.get(message.id);
       this.#open.delete(message.id);
-      if (message.error) open?.reject(errorOf(message.error));
+      if (message.error) open?.reject(deserializeError(message.error));
       else open?.resolve(message.value);
     });
   }
@@ -76,7 +76,7 @@ export class ReplicaLine {
       // the buffer of a long answer is transferred, not copied
       this.#port.postMessage({ id: 0, value } satisfies ReplicaResult, buffer.byteLength === byteLength ? [buffer as ArrayBuffer] : []);
     } catch (error) {
-      this.#port.postMessage({ id: 0, error: failureOf(error) } satisfies ReplicaResult);
+      this.#port.postMessage({ id: 0, error: serializeError(error) } satisfies ReplicaResult);
     }
   }
 }

@@ -3,16 +3,16 @@ import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import type { MessagePort } from "node:worker_threads";
 import { StorageError } from "../../storage/errors.js";
 import { CompactedError, FutureRevisionError, type StoreListOptions, type ListResult } from "../../storage/store.js";
-import type { Telling } from "../audit/index.js";
+import type { RequestAudit } from "../audit/index.js";
 import type { AuditLevel } from "../audit/policy.js";
-import { BadCredential, type TokenOwner } from "../auth/authenticator.js";
-import type { Granting } from "../auth/serviceaccounts/index.js";
-import type { AdmissionCounts } from "../counts/admission.js";
+import { InvalidCredentialsError, type TokenAuthResult } from "../auth/authenticator.js";
+import type { TokenIssuer } from "../auth/serviceaccounts/index.js";
+import type { AdmissionMetrics } from "../counts/admission.js";
 import { ApiError } from "../errors.js";
 import type { AdmissionSettings } from "../pipeline/admission/switches.js";
 import type { ServiceRanges } from "../pipeline/resources/services.js";
 import type { UserInfo } from "../pipeline/types.js";
-import { SimulatedService, UnusableAddress, WebhookError } from "../webhooks/errors.js";
+import { SimulatedServiceError, WebhookConfigError, WebhookError } from "../webhooks/errors.js";
 import type { WebhookClient } from "../webhooks/post.js";
 import type { KubernetesVersion } from "../../kinds/releases/index.js";
 
@@ -24,7 +24,7 @@ export interface ReplicaSettings {
   readonly admission?: AdmissionSettings;
   readonly controllers?: boolean;
   /** Absent: the cluster makes no tokens. */
-  readonly tokens?: Pick<Granting, "audiences">;
+  readonly tokens?: Pick<TokenIssuer, "audiences">;
 }
 
 /** The initial data of the thread. */
@@ -38,16 +38,16 @@ export interface ReplicaSetup {
 }
 
 /** An entry of the store in a message, with its stored text. */
-export interface Sent {
+export interface SerializedEntry {
   readonly key: string;
   readonly revision: number;
   readonly created: number;
   readonly text: string;
 }
 
-export interface SentEvent {
+export interface SerializedEvent {
   readonly type: "put" | "delete";
-  readonly entry: Sent;
+  readonly entry: SerializedEntry;
 }
 
 /** One change in a write. Its text has a placeholder number, because the revision is not known yet. */
@@ -74,25 +74,25 @@ export interface ReplicaWrite {
 export interface ReplicaOrigin {
   revisions(): { readonly revision: number; readonly compacted: number };
   /** `known`: the revision that the thread has already. */
-  get(key: string, known?: number): Sent | "known" | undefined;
+  get(key: string, known?: number): SerializedEntry | "known" | undefined;
   /** `known`: the mark of the list that the thread has already. */
-  list(prefix: string, known?: string): readonly Sent[] | "known";
-  page(prefix: string, options: StoreListOptions): Omit<ListResult, "entries"> & { readonly entries: readonly Sent[] };
+  list(prefix: string, known?: string): readonly SerializedEntry[] | "known";
+  page(prefix: string, options: StoreListOptions): Omit<ListResult, "entries"> & { readonly entries: readonly SerializedEntry[] };
   count(prefix: string): number;
   /** The revision of the write; undefined when the data has changed, so that it must be decided again. */
   commit(proposal: ReplicaWrite): Promise<number | undefined>;
   /** Returns past events. Later ones are sent with this ID. */
-  watch(id: number, prefix: string, after: number): readonly SentEvent[];
+  watch(id: number, prefix: string, after: number): readonly SerializedEvent[];
   unwatch(id: number): void;
   now(): number;
   uid(): string;
   random(): number;
   post: WebhookClient["post"];
-  token(token: string, audiences: readonly string[]): TokenOwner | Promise<TokenOwner>;
-  grant: Granting["grant"];
+  token(token: string, audiences: readonly string[]): TokenAuthResult | Promise<TokenAuthResult>;
+  grant: TokenIssuer["grant"];
   /** Counts the end of an admission step, or a call of a webhook. */
-  admitted: AdmissionCounts["ended"];
-  asked: AdmissionCounts["webhook"];
+  admitted: AdmissionMetrics["ended"];
+  asked: AdmissionMetrics["webhook"];
 }
 
 /** A function call by the thread. */
@@ -113,7 +113,7 @@ export interface ReplicaResult {
 
 export interface WatchMessage {
   readonly watch: number;
-  readonly events: readonly SentEvent[];
+  readonly events: readonly SerializedEvent[];
 }
 
 /** An authorized request. */
@@ -132,8 +132,8 @@ export interface ReplicaRequest {
 /** The calls of a request to the audit log, which are repeated in the first server. */
 export type AuditMessage =
   | { readonly what: "annotate"; readonly given: readonly [key: string, value: string, level?: AuditLevel] }
-  | { readonly what: "brings"; readonly metadata: Parameters<Telling["brings"]>[0]; readonly text: string | undefined }
-  | { readonly what: "answers"; readonly status: Parameters<Telling["answers"]>[0]; readonly text: string | undefined };
+  | { readonly what: "brings"; readonly metadata: Parameters<RequestAudit["brings"]>[0]; readonly text: string | undefined }
+  | { readonly what: "answers"; readonly status: Parameters<RequestAudit["answers"]>[0]; readonly text: string | undefined };
 
 export interface ReplicaResponse {
   readonly code: number;
@@ -151,13 +151,13 @@ interface ReplicaError {
   readonly fields: object;
 }
 
-const KNOWN = [StorageError, CompactedError, FutureRevisionError, SimulatedService, UnusableAddress, WebhookError, BadCredential, ApiError, Error];
+const KNOWN = [StorageError, CompactedError, FutureRevisionError, SimulatedServiceError, WebhookConfigError, WebhookError, InvalidCredentialsError, ApiError, Error];
 
-export function failureOf(error: unknown): ReplicaError {
+export function serializeError(error: unknown): ReplicaError {
   if (!(error instanceof Error)) return { known: KNOWN.length - 1, message: String(error), fields: {} };
   const { message, stack, cause: _, ...fields } = error;
   return { known: KNOWN.findIndex((one) => error instanceof one), message, stack, fields };
 }
 
-export const errorOf = ({ known, message, stack, fields }: ReplicaError): Error =>
+export const deserializeError = ({ known, message, stack, fields }: ReplicaError): Error =>
   Object.assign(Object.create((KNOWN[known] as typeof Error).prototype), { message, stack, ...fields });

@@ -1,59 +1,59 @@
 /** The functions of the server with the store, for the API server in a thread. */
 import { storagePrefix } from "../../kinds/kind.js";
 import type { WriteDecision, Draft, KeyValue, Store, StoreEvent, Watcher } from "../../storage/store.js";
-import type { AdmissionCounts } from "../counts/admission.js";
-import { writtenElsewhere } from "../pipeline/objects.js";
+import type { AdmissionMetrics } from "../counts/admission.js";
+import { fromReplicaText } from "../pipeline/objects.js";
 import type { Services } from "../pipeline/types.js";
 import type { WebhookClient } from "../webhooks/post.js";
-import type { Granting } from "../auth/serviceaccounts/index.js";
-import { markOf } from "./mark.js";
-import type { ReplicaChange, WatchMessage, ReplicaOrigin, ReplicaWrite, Sent, SentEvent } from "./messages.js";
+import type { TokenIssuer } from "../auth/serviceaccounts/index.js";
+import { listFingerprint } from "./mark.js";
+import type { ReplicaChange, WatchMessage, ReplicaOrigin, ReplicaWrite, SerializedEntry, SerializedEvent } from "./messages.js";
 import { textAt } from "./store.js";
 
 export interface OriginOptions {
   readonly services: Services;
   readonly webhooks: WebhookClient;
-  readonly tokens?: Granting;
-  readonly admission: AdmissionCounts;
+  readonly tokens?: TokenIssuer;
+  readonly admission: AdmissionMetrics;
 }
 
-const sentOf = (entry: KeyValue): Sent => {
+const serializeEntry = (entry: KeyValue): SerializedEntry => {
   const { key, revision, created, content = entry.bytes } = entry;
   return { key, revision, created, text: content.toString() };
 };
 
-const sentEvent = ({ type, entry }: StoreEvent): SentEvent => ({ type, entry: sentOf(entry) });
+const serializeEvent = ({ type, entry }: StoreEvent): SerializedEvent => ({ type, entry: serializeEntry(entry) });
 
 /** Thrown by a write when the data that it read has changed. */
 const CHANGED = Symbol("changed");
 
-/** `hear` gets the events that the thread watches. `stop` ends its watches. */
-export function createOrigin({ services, webhooks, tokens, admission }: OriginOptions, hear: (heard: WatchMessage) => void): ReplicaOrigin & { stop(): void } {
+/** `onWatchMessage` gets the events that the thread watches. `stop` ends its watches. */
+export function createOrigin({ services, webhooks, tokens, admission }: OriginOptions, onWatchMessage: (message: WatchMessage) => void): ReplicaOrigin & { stop(): void } {
   const { store } = services;
   const watchers = new Map<number, Watcher>();
   return {
     revisions: () => ({ revision: store.revision, compacted: store.compacted }),
     get(key, known) {
       const entry = store.get(key);
-      return entry && (entry.revision === known ? "known" : sentOf(entry));
+      return entry && (entry.revision === known ? "known" : serializeEntry(entry));
     },
     list(prefix, known) {
       const { entries } = store.list(prefix);
-      return known !== undefined && markOf(entries) === known ? "known" : entries.map(sentOf);
+      return known !== undefined && listFingerprint(entries) === known ? "known" : entries.map(serializeEntry);
     },
     page(prefix, options) {
       const page = store.list(prefix, options);
-      return { ...page, entries: page.entries.map(sentOf) };
+      return { ...page, entries: page.entries.map(serializeEntry) };
     },
     count: (prefix) => store.count(prefix),
     commit: (proposal) => commit(services, proposal),
     watch(id, prefix, after) {
-      const past: SentEvent[] = [];
+      const past: SerializedEvent[] = [];
       let isPast = true;
       const onEvents = (events: readonly StoreEvent[]): void => {
-        const sent = events.map(sentEvent);
+        const sent = events.map(serializeEvent);
         if (isPast) past.push(...sent);
-        else hear({ watch: id, events: sent });
+        else onWatchMessage({ watch: id, events: sent });
       };
       watchers.set(id, store.watch({ prefix, after, onEvents }));
       isPast = false;
@@ -86,7 +86,7 @@ async function commit({ store, kinds, checkCapacity }: Services, proposal: Repli
   const { changes } = proposal;
   const decisionOf = (change: ReplicaChange): WriteDecision => {
     const kind = kinds.stored.find((one) => change.key.startsWith(storagePrefix(one)));
-    const encode = (revision: number) => ({ ...writtenElsewhere(kind, textAt(change, revision)), seldomRead: change.seldomRead });
+    const encode = (revision: number) => ({ ...fromReplicaText(kind, textAt(change, revision)), seldomRead: change.seldomRead });
     return { action: change.type, encode };
   };
   const own = changes[changes.length - 1] as ReplicaChange;
@@ -94,7 +94,7 @@ async function commit({ store, kinds, checkCapacity }: Services, proposal: Repli
     const { revision } = await write(store, own.key, (draft) => {
       if (hasChanged(draft, proposal)) throw CHANGED;
       if (own.type === "put" && !draft.get(own.key)) checkCapacity?.(own.key);
-      for (const change of changes.slice(0, -1)) draft.along(change.key, () => decisionOf(change));
+      for (const change of changes.slice(0, -1)) draft.alsoWrite(change.key, () => decisionOf(change));
       return decisionOf(own);
     });
     return revision;
@@ -108,4 +108,4 @@ const write = (store: Store, key: string, decide: (draft: Draft) => WriteDecisio
 
 const hasChanged = (draft: Draft, { keys, prefixes }: ReplicaWrite): boolean =>
   keys.some(([key, revision]) => (draft.get(key)?.revision ?? 0) !== revision) ||
-  prefixes.some(([prefix, mark]) => markOf(draft.list(prefix).entries) !== mark);
+  prefixes.some(([prefix, mark]) => listFingerprint(draft.list(prefix).entries) !== mark);

@@ -2,10 +2,10 @@
 import type { IncomingMessage } from "node:http";
 import inject from "light-my-request";
 import { createApiServer } from "../apiserver.js";
-import type { Telling } from "../audit/index.js";
+import type { RequestAudit } from "../audit/index.js";
 import { LEVELS, type AuditLevel } from "../audit/policy.js";
-import { createRoutes, type ServerContext, siteOf, WIRE } from "../http/app.js";
-import type { ReplicaLine } from "./line.js";
+import { createRoutes, type ServerContext, createServerContext, HTTP_SERVER_OPTIONS } from "../http/app.js";
+import type { ReplicaChannel } from "./line.js";
 import type { ReplicaResponse, ReplicaRequest, ReplicaSettings, AuditMessage } from "./messages.js";
 import { RemoteStore } from "./store.js";
 
@@ -14,48 +14,48 @@ export interface ReplicaServer {
   answer(asked: ReplicaRequest): Promise<ReplicaResponse>;
 }
 
-export function createReplicaServer(line: Pick<ReplicaLine, "now" | "ask" | "tell">, { tokens, ...settings }: ReplicaSettings): ReplicaServer {
-  const store = new RemoteStore(line);
+export function createReplicaServer(channel: Pick<ReplicaChannel, "now" | "ask" | "tell">, { tokens, ...settings }: ReplicaSettings): ReplicaServer {
+  const store = new RemoteStore(channel);
   // this server has no timers, because the first one does all background work
-  const clock = { now: () => line.now("now"), setTimeout: () => undefined, clearTimeout: () => {} };
+  const clock = { now: () => channel.now("now"), setTimeout: () => undefined, clearTimeout: () => {} };
   const server = createApiServer({
     ...settings,
     store,
     clock,
-    random: () => line.now("random"),
-    uid: () => line.now("uid"),
-    authenticator: { request: () => undefined, token: (token, audiences) => line.ask("token", token, audiences) },
-    tokens: tokens && { ...tokens, grant: (...terms) => line.now("grant", ...terms) },
-    webhookClient: { post: (...question) => line.ask("post", ...question), close() {} },
+    random: () => channel.now("random"),
+    uid: () => channel.now("uid"),
+    authenticator: { request: () => undefined, token: (token, audiences) => channel.ask("token", token, audiences) },
+    tokens: tokens && { ...tokens, grant: (...terms) => channel.now("grant", ...terms) },
+    webhookClient: { post: (...question) => channel.ask("post", ...question), close() {} },
     admissionCounts: {
       begins: () => true,
-      ended: (step, operation, plugins, refused, times) => line.tell("admitted", step, operation, namesOf(plugins), refused, times),
-      webhook: ({ name, isOptional }, ...rest) => line.tell("asked", { name, isOptional }, ...rest),
+      ended: (step, operation, plugins, refused, times) => channel.tell("admitted", step, operation, namesOf(plugins), refused, times),
+      webhook: ({ name, isOptional }, ...rest) => channel.tell("asked", { name, isOptional }, ...rest),
     },
   });
   const { services, authenticator, aggregator } = server;
-  const site = siteOf({ services, clock, authenticator, aggregator, nonResource });
+  const site = createServerContext({ services, clock, authenticator, aggregator, nonResource });
   const sites = new WeakMap<IncomingMessage, ServerContext>();
-  const routes = createRoutes((request) => sites.get(request) ?? site, { http: WIRE });
+  const routes = createRoutes((request) => sites.get(request) ?? site, { http: HTTP_SERVER_OPTIONS });
 
   return {
     store,
     async answer({ method, url, headers, body, user, trusted, audit }) {
       await routes.ready();
-      const told: AuditMessage[] = [];
+      const auditMessages: AuditMessage[] = [];
       const known = { ...authenticator, request: () => user };
-      const options = { ...site.options, authenticator: known, audit: audit && { isEmpty: false, record: () => recorder(told, audit) } };
+      const options = { ...site.options, authenticator: known, audit: audit && { isEmpty: false, record: () => recorder(auditMessages, audit) } };
       const response = await inject(
         (made, answer) => {
           // with the original length, not that of the forwarded body
           const given = body ? { ...headers, "content-length": String(body.length) } : headers;
           const request = Object.assign(made as unknown as IncomingMessage, { url, headers: given });
-          sites.set(request, { options, server: { ...site.server, trusted }, admit: (requestor) => requestor, closeStreams: site.closeStreams });
+          sites.set(request, { options, server: { ...site.server, trusted }, authorizeRequest: (requestor) => requestor, closeStreams: site.closeStreams });
           routes.routing(request, answer as never);
         },
         { method: method as "POST", url: "/", payload: body && Buffer.from(body.buffer, body.byteOffset, body.byteLength) },
       );
-      return { code: response.statusCode, headers: response.headers, body: response.rawPayload, told };
+      return { code: response.statusCode, headers: response.headers, body: response.rawPayload, told: auditMessages };
     },
   };
 }
@@ -67,7 +67,7 @@ const nonResource = async (): Promise<never> => {
 };
 
 /** Collects the calls of a request to the audit log. */
-function recorder(told: AuditMessage[], wants: AuditLevel): Telling {
+function recorder(auditMessages: AuditMessage[], wants: AuditLevel): RequestAudit {
   const tells = (level: AuditLevel): boolean => LEVELS.indexOf(wants) >= LEVELS.indexOf(level);
   const untold = (): void => {};
   return {
@@ -77,12 +77,12 @@ function recorder(told: AuditMessage[], wants: AuditLevel): Telling {
     authorized: untold,
     started: untold,
     ended: untold,
-    annotate: (...given) => void told.push({ what: "annotate", given }),
+    annotate: (...given) => void auditMessages.push({ what: "annotate", given }),
     brings(metadata, text) {
       // other metadata may be long
       const { namespace, name, uid, resourceVersion } = metadata ?? {};
-      told.push({ what: "brings", metadata: metadata && { namespace, name, uid, resourceVersion }, text: tells("Request") ? text() : undefined });
+      auditMessages.push({ what: "brings", metadata: metadata && { namespace, name, uid, resourceVersion }, text: tells("Request") ? text() : undefined });
     },
-    answers: (status, text) => void told.push({ what: "answers", status, text: tells("RequestResponse") ? text() : undefined }),
+    answers: (status, text) => void auditMessages.push({ what: "answers", status, text: tells("RequestResponse") ? text() : undefined }),
   };
 }

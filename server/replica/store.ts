@@ -5,15 +5,15 @@
 import { decideBatch } from "../../storage/batch.js";
 import { StoredEntry } from "../../storage/entry.js";
 import { ChangeEvent } from "../../storage/event.js";
-import type { Decide, KeyValue, StoreListOptions, ListResult, WriteOutcome, Store, StoreEvent, StoreView, Watcher, WatchOptions } from "../../storage/store.js";
-import type { ReplicaLine } from "./line.js";
-import { markOf } from "./mark.js";
-import type { ReplicaChange, WatchMessage, ReplicaWrite, Sent, SentEvent } from "./messages.js";
+import type { DecideWrite, KeyValue, StoreListOptions, ListResult, WriteOutcome, Store, StoreEvent, StoreView, Watcher, WatchOptions } from "../../storage/store.js";
+import type { ReplicaChannel } from "./line.js";
+import { listFingerprint } from "./mark.js";
+import type { ReplicaChange, WatchMessage, ReplicaWrite, SerializedEntry, SerializedEvent } from "./messages.js";
 
 /** The maximum number of cached entries and lists, with their parsed objects. */
-const MOST_KEPT = 1000;
+const MAX_CACHED = 1000;
 
-const entryOf = ({ key, revision, created, text }: Sent): KeyValue => new StoredEntry(key, revision, created, { bytes: text });
+const deserializeEntry = ({ key, revision, created, text }: SerializedEntry): KeyValue => new StoredEntry(key, revision, created, { bytes: text });
 
 export class RemoteStore implements Store {
   readonly #entries = new Map<string, KeyValue>();
@@ -21,7 +21,7 @@ export class RemoteStore implements Store {
   readonly #watchers = new Map<number, WatchOptions["onEvents"]>();
   #last = 0;
 
-  constructor(private readonly line: Pick<ReplicaLine, "now" | "ask" | "tell">) {}
+  constructor(private readonly line: Pick<ReplicaChannel, "now" | "ask" | "tell">) {}
 
   get revision(): number {
     return this.line.now("revisions").revision;
@@ -36,57 +36,57 @@ export class RemoteStore implements Store {
     const sent = this.line.now("get", key, kept?.revision);
     if (sent === "known") return kept;
     this.#entries.delete(key);
-    return sent && keep(this.#entries, key, entryOf(sent));
+    return sent && keep(this.#entries, key, deserializeEntry(sent));
   }
 
   list(prefix: string, options?: StoreListOptions): ListResult {
     if (options && Object.values(options).some((one) => one !== undefined)) {
       const page = this.line.now("page", prefix, options);
-      return { ...page, entries: page.entries.map(entryOf) };
+      return { ...page, entries: page.entries.map(deserializeEntry) };
     }
     const kept = this.#lists.get(prefix);
     const sent = this.line.now("list", prefix, kept?.mark);
-    const { entries } = sent === "known" && kept ? kept : this.#keepList(prefix, sent as readonly Sent[], kept?.entries);
+    const { entries } = sent === "known" && kept ? kept : this.#keepList(prefix, sent as readonly SerializedEntry[], kept?.entries);
     return { entries, revision: this.revision, remaining: 0 };
   }
 
   /** Unchanged entries are reused with their parsed objects. */
-  #keepList(prefix: string, sent: readonly Sent[], before: readonly KeyValue[] = []) {
+  #keepList(prefix: string, sent: readonly SerializedEntry[], before: readonly KeyValue[] = []) {
     const known = new Map(before.map((entry) => [entry.key, entry]));
     const entries = sent.map((one) => {
       const entry = known.get(one.key);
-      return entry?.revision === one.revision ? entry : entryOf(one);
+      return entry?.revision === one.revision ? entry : deserializeEntry(one);
     });
-    return keep(this.#lists, prefix, { mark: markOf(entries), entries });
+    return keep(this.#lists, prefix, { mark: listFingerprint(entries), entries });
   }
 
   count(prefix: string): number {
     return this.line.now("count", prefix);
   }
 
-  async write(key: string, decide: Decide): Promise<WriteOutcome> {
+  async write(key: string, decide: DecideWrite): Promise<WriteOutcome> {
     for (;;) {
       const seen = new RecordingView(this);
       // a placeholder for the revision; random, so that no text of a user can contain the same number in its place
       const number = 1e14 + Math.floor(Math.random() * 8e14);
-      const { events, verdicts } = decideBatch([{ key, decide, resolve() {}, reject() {} }], seen, number);
+      const { events, outcomes: verdicts } = decideBatch([{ key, decide, resolve() {}, reject() {} }], seen, number);
       const [verdict] = verdicts;
       if (!verdict || "error" in verdict) throw verdict?.error;
       const { outcome } = verdict;
       if (!outcome.changed) return { ...outcome, revision: 0 };
-      const changes = events.map(changeOf);
+      const changes = events.map(toReplicaChange);
       const revision = await this.line.ask("commit", { ...seen.proposal, changes: changes as unknown as ReplicaWrite["changes"] });
       if (revision === undefined) continue;
       const own = changes[changes.length - 1] as ReplicaChange;
       const created = outcome.previous?.created ?? revision;
-      return { ...outcome, revision, entry: entryOf({ key, revision, created, text: textAt(own, revision) }) };
+      return { ...outcome, revision, entry: deserializeEntry({ key, revision, created, text: textAt(own, revision) }) };
     }
   }
 
   watch({ prefix, after, onEvents }: WatchOptions): Watcher {
     const id = ++this.#last;
     const past = this.line.now("watch", id, prefix, after);
-    if (past.length > 0) onEvents(past.map(eventOf));
+    if (past.length > 0) onEvents(past.map(deserializeEvent));
     this.#watchers.set(id, onEvents);
     return {
       stop: () => {
@@ -96,7 +96,7 @@ export class RemoteStore implements Store {
   }
 
   hear({ watch, events }: WatchMessage): void {
-    this.#watchers.get(watch)?.(events.map(eventOf));
+    this.#watchers.get(watch)?.(events.map(deserializeEvent));
   }
 
   compact(): never {
@@ -110,10 +110,10 @@ export class RemoteStore implements Store {
   async close(): Promise<void> {}
 }
 
-const eventOf = ({ type, entry }: SentEvent): StoreEvent => new ChangeEvent(type, entryOf(entry), undefined);
+const deserializeEvent = ({ type, entry }: SerializedEvent): StoreEvent => new ChangeEvent(type, deserializeEntry(entry), undefined);
 
 function keep<T>(all: Map<string, T>, key: string, one: T): T {
-  if (all.size >= MOST_KEPT) all.clear();
+  if (all.size >= MAX_CACHED) all.clear();
   all.set(key, one);
   return one;
 }
@@ -133,7 +133,7 @@ class RecordingView implements StoreView {
 
   list(prefix: string): ListResult {
     const result = this.store.list(prefix);
-    this.#prefixes.set(prefix, markOf(result.entries));
+    this.#prefixes.set(prefix, listFingerprint(result.entries));
     return result;
   }
 
@@ -142,7 +142,7 @@ class RecordingView implements StoreView {
   }
 }
 
-function changeOf({ type, key, revision, entry }: StoreEvent): ReplicaChange {
+function toReplicaChange({ type, key, revision, entry }: StoreEvent): ReplicaChange {
   const text = (entry.content ?? entry.bytes).toString();
   const before = '"resourceVersion":"';
   const at = text.indexOf(`${before}${revision}"`);

@@ -3,8 +3,8 @@ import {
   type ReplicaResponse,
   type ReplicaRequest,
   type ReplicaCall,
-  errorOf,
-  failureOf,
+  deserializeError,
+  serializeError,
   type ReplicaOrigin,
   type ReplicaResult,
   type ReplicaSettings,
@@ -18,7 +18,7 @@ export interface ReplicaThreadOptions extends OriginOptions {
   readonly settings: ReplicaSettings;
 }
 
-interface UnansweredRequest {
+interface PendingReplicaRequest {
   resolve(answered: ReplicaResponse): void;
   reject(error: unknown): void;
 }
@@ -30,7 +30,7 @@ export class ReplicaThread {
   readonly #now: MessagePort;
   readonly #signal = new Int32Array(new SharedArrayBuffer(4));
   readonly #origin: ReturnType<typeof createOrigin>;
-  #open: UnansweredRequest | undefined;
+  #open: PendingReplicaRequest | undefined;
   hasEnded = false;
 
   constructor(options: ReplicaThreadOptions) {
@@ -68,7 +68,7 @@ export class ReplicaThread {
   #settle({ value, error }: ReplicaResult): void {
     const open = this.#open;
     this.#open = undefined;
-    if (error) open?.reject(errorOf(error));
+    if (error) open?.reject(deserializeError(error));
     else open?.resolve(value as ReplicaResponse);
   }
 
@@ -82,7 +82,7 @@ export class ReplicaThread {
   async #perform({ id, name, given, isNow }: ReplicaCall): Promise<void> {
     const result = await perform(this.#origin, name, given).then(
       (value): ReplicaResult => ({ id, value }),
-      (error): ReplicaResult => ({ id, error: failureOf(error) }),
+      (error): ReplicaResult => ({ id, error: serializeError(error) }),
     );
     if (isNow) {
       this.#now.postMessage(result);

@@ -1,9 +1,9 @@
 import type { FastifyRequest } from "fastify";
-import { sizeOf } from "../../storage/entry.js";
+import { entrySize } from "../../storage/entry.js";
 import type { KeyValue } from "../../storage/store.js";
 
 /** Texts with fewer values are decoded and validated quickly. */
-const MANY = 4000;
+const MAX_INLINE_VALUES = 4000;
 const LONG = 512 * 1024;
 /** Stored objects below this size are not counted: most are smaller, and cannot have too many values. */
 const COUNTED_FROM = 16 * 1024;
@@ -12,23 +12,23 @@ const WRITES = new Set(["POST", "PUT", "PATCH", "DELETE"]);
 const known = new WeakMap<KeyValue, boolean>();
 
 /** Whether a write would delay other requests noticeably: its body has many values, or the changed object is large. */
-export function isLong({ method, body }: FastifyRequest, present: () => KeyValue | undefined): boolean {
+export function isExpensiveWrite({ method, body }: FastifyRequest, present: () => KeyValue | undefined): boolean {
   if (!WRITES.has(method)) return false;
-  return (Buffer.isBuffer(body) && hasMuch(body)) || isLarge(present());
+  return (Buffer.isBuffer(body) && isLargeText(body)) || isLarge(present());
 }
 
 /** Whether a change of this object would delay other requests noticeably. */
 export function isLarge(entry: KeyValue | undefined): boolean {
-  if (!entry || sizeOf(entry) < COUNTED_FROM) return false;
+  if (!entry || entrySize(entry) < COUNTED_FROM) return false;
   let large = known.get(entry);
   if (large === undefined) {
-    large = hasMuch(entry.bytes);
+    large = isLargeText(entry.bytes);
     known.set(entry, large);
   }
   return large;
 }
 
-const hasMuch = (text: Buffer): boolean => text.length > LONG || (text.length > MANY && countValues(text) > MANY);
+const isLargeText = (text: Buffer): boolean => text.length > LONG || (text.length > MAX_INLINE_VALUES && countValues(text) > MAX_INLINE_VALUES);
 
 /** The approximate number of values: JSON and YAML separate them by commas or line breaks, protobuf by small numbers. */
 function countValues(text: Buffer): number {
@@ -57,7 +57,7 @@ function endOf(text: Buffer, start: number): number {
 
 /** The same for an object that is not text yet. */
 export function hasManyValues(value: unknown): boolean {
-  let left = MANY;
+  let left = MAX_INLINE_VALUES;
   const look = (one: unknown): void => {
     left--;
     if (typeof one !== "object" || one === null) return;

@@ -5,9 +5,9 @@ import { type Kind, storageKey, storagePrefix } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
 import type { KeyValue } from "../../storage/store.js";
 import { notFound } from "../errors.js";
-import { objectOf } from "../pipeline/objects.js";
+import { decodeEntry } from "../pipeline/objects.js";
 import type { ComputedQuery, ResourceHook } from "../pipeline/resources/types.js";
-import { isAnswering, nodeMetricsOf, podMetricsOf, type MetricsUsage, type UsageSource } from "./measured.js";
+import { isKubeletReachable, computeNodeMetrics, computePodMetrics, type MetricsUsage, type UsageSource } from "./measured.js";
 
 const GROUP = "metrics.k8s.io";
 const byName = (a: KubeObject["metadata"], b: KubeObject["metadata"]): number => order(a.namespace, b.namespace) || order(a.name, b.name);
@@ -16,7 +16,7 @@ const order = (a = "", b = ""): number => (a < b ? -1 : a > b ? 1 : 0);
 /** The objects that a request selects. Throws when a named one does not exist. */
 function sources(kind: Kind, { services, namespace, name, selection }: ComputedQuery): KubeObject[] {
   const { store } = services;
-  const all = (entries: readonly KeyValue[]): KubeObject[] => entries.map((entry) => objectOf(entry, kind));
+  const all = (entries: readonly KeyValue[]): KubeObject[] => entries.map((entry) => decodeEntry(entry, kind));
   if (name !== undefined) {
     const entry = store.get(storageKey(kind, namespace, name));
     if (!entry) throw notFound({ group: "", resource: kind.resource }, name);
@@ -27,7 +27,7 @@ function sources(kind: Kind, { services, namespace, name, selection }: ComputedQ
 }
 
 /** Throws when a named object has no metrics. */
-function answered(resource: string, { namespace, name }: ComputedQuery, found: readonly KubeObject[]): readonly KubeObject[] {
+function requireFound(resource: string, { namespace, name }: ComputedQuery, found: readonly KubeObject[]): readonly KubeObject[] {
   if (name !== undefined && found.length === 0) throw notFound({ group: GROUP, resource }, namespace ? `${namespace}/${name}` : name);
   return [...found].sort((a, b) => byName(a.metadata, b.metadata));
 }
@@ -40,13 +40,13 @@ const podMetrics = (source: UsageSource): ResourceHook => ({
       let reached = answering.get(name);
       if (reached === undefined) {
         const entry = store.get(storageKey(node, "", name));
-        reached = entry !== undefined && isAnswering(objectOf(entry, node));
+        reached = entry !== undefined && isKubeletReachable(decodeEntry(entry, node));
         answering.set(name, reached);
       }
       return reached;
     };
-    const known = sources(pod, asked).flatMap((one) => (isReached(one.spec?.nodeName ?? "") ? (podMetricsOf(one, source, now()) ?? []) : []));
-    return answered("podmetrics", asked, known);
+    const known = sources(pod, asked).flatMap((one) => (isReached(one.spec?.nodeName ?? "") ? (computePodMetrics(one, source, now()) ?? []) : []));
+    return requireFound("podmetrics", asked, known);
   },
 });
 
@@ -56,7 +56,7 @@ const nodeMetrics = (source: UsageSource): ResourceHook => ({
     const nodes = sources(node, asked);
     const used = new Map<string, MetricsUsage>(nodes.map(({ metadata }) => [metadata.name ?? "", { cpu: 0, memory: 0 }]));
     for (const entry of store.list(storagePrefix(pod)).entries) {
-      const one = objectOf(entry, pod);
+      const one = decodeEntry(entry, pod);
       const before = used.get(one.spec?.nodeName ?? "");
       if (!before) continue;
       let { cpu, memory } = before;
@@ -66,8 +66,8 @@ const nodeMetrics = (source: UsageSource): ResourceHook => ({
       }
       used.set(one.spec.nodeName, { cpu, memory });
     }
-    const known = nodes.flatMap((one) => nodeMetricsOf(one, used.get(one.metadata.name ?? "") as MetricsUsage, source, now()) ?? []);
-    return answered("nodemetrics", asked, known);
+    const known = nodes.flatMap((one) => computeNodeMetrics(one, used.get(one.metadata.name ?? "") as MetricsUsage, source, now()) ?? []);
+    return requireFound("nodemetrics", asked, known);
   },
 });
 

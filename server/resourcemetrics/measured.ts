@@ -38,27 +38,27 @@ const amount = (units: number, scale: number, format: QuantityFormat): string =>
 const resourceList = ({ cpu, memory }: MetricsUsage): ResourceList => ({ cpu: amount(cpu, -9, "DecimalSI"), memory: amount(memory, 0, "BinarySI") });
 
 /** The minimum period that CPU usage is measured over, also with an interval of 0. */
-const SHORTEST_MS = 1000;
+const MIN_WINDOW_MS = 1000;
 
-const lastAsked = (every: number, now: number): number => (every > 0 ? now - (now % every) : now);
+const lastScrapeTime = (every: number, now: number): number => (every > 0 ? now - (now % every) : now);
 
 const measured = ({ name, namespace, labels }: KubeObject["metadata"], now: number, at: number, since: number): KubeObject => ({
   metadata: { name, ...(namespace ? { namespace } : {}), creationTimestamp: formatTime(now), ...(labels ? { labels } : {}) },
   timestamp: formatTime(at),
-  window: formatDuration(Math.max(at - since, SHORTEST_MS)),
+  window: formatDuration(Math.max(at - since, MIN_WINDOW_MS)),
 });
 
 /** The start times of running containers, by name. */
-function startsOf({ status = {} }: KubeObject): ReadonlyMap<string, number> {
+function containerStartTimes({ status = {} }: KubeObject): ReadonlyMap<string, number> {
   const all: ContainerStatus[] = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
   return new Map(all.flatMap(({ name, state }) => (state?.running ? [[name, Date.parse(state.running.startedAt ?? "") || 0]] : [])));
 }
 
 /** The PodMetrics of a pod; undefined while they are not available. A single container that has just started is enough for that. */
-export function podMetricsOf(pod: KubeObject, source: UsageSource, now: number): KubeObject | undefined {
+export function computePodMetrics(pod: KubeObject, source: UsageSource, now: number): KubeObject | undefined {
   const { every } = source;
-  const at = lastAsked(every, now);
-  const starts = startsOf(pod);
+  const at = lastScrapeTime(every, now);
+  const starts = containerStartTimes(pod);
   const known = [...source.containers(pod)].filter(([name]) => (starts.get(name) ?? 0) <= at);
   const youngest = Math.max(...known.map(([name]) => starts.get(name) ?? 0));
   if (known.length === 0 || at - youngest < every * FRESH) return undefined;
@@ -69,15 +69,15 @@ export function podMetricsOf(pod: KubeObject, source: UsageSource, now: number):
 }
 
 /** Whether the kubelet of a node answers; it also does when it reports that the node is not ready. */
-export function isAnswering({ status }: KubeObject): boolean {
+export function isKubeletReachable({ status }: KubeObject): boolean {
   const ready = (status?.conditions ?? []).find(({ type }: { type: string }) => type === "Ready");
   return ready !== undefined && ready.status !== "Unknown";
 }
 
 /** The NodeMetrics of a node with this usage of its pods; undefined while they are not available. */
-export function nodeMetricsOf(node: KubeObject, pods: MetricsUsage, source: UsageSource, now: number): KubeObject | undefined {
+export function computeNodeMetrics(node: KubeObject, pods: MetricsUsage, source: UsageSource, now: number): KubeObject | undefined {
   const { every } = source;
-  const at = lastAsked(every, now);
-  if (!isAnswering(node) || at - every < Date.parse(node.metadata.creationTimestamp ?? "")) return undefined;
+  const at = lastScrapeTime(every, now);
+  if (!isKubeletReachable(node) || at - every < Date.parse(node.metadata.creationTimestamp ?? "")) return undefined;
   return { ...measured(node.metadata, now, at, at - every), usage: resourceList(source.node(node, pods)) };
 }

@@ -5,7 +5,7 @@ import { METRICS_API, METRICS_KINDS } from "../../kinds/metrics/index.js";
 import type { APIServiceSpec } from "../../kinds/schema/api/apiregistration.v1.js";
 import type { KeyValue, Store, Watcher } from "../../storage/store.js";
 import type { Aggregator } from "../aggregation/index.js";
-import { objectOf } from "../pipeline/objects.js";
+import { decodeEntry } from "../pipeline/objects.js";
 
 /**
  * As on other clusters, metrics are served while their APIService exists and its service, if it has one, is available. A service outside of the cluster
@@ -13,7 +13,7 @@ import { objectOf } from "../pipeline/objects.js";
  */
 function isRegistered(entry: KeyValue | undefined, servers: Pick<Aggregator, "isOutside">): boolean {
   if (!entry) return false;
-  const { spec, status } = objectOf(entry, apiService);
+  const { spec, status } = decodeEntry(entry, apiService);
   if (servers.isOutside(spec as APIServiceSpec)) return false;
   return !spec?.service || (status?.conditions ?? []).some((c: { type: string; status: string }) => c.type === "Available" && c.status === "True");
 }

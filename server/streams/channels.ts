@@ -1,14 +1,14 @@
 /** Several streams in the messages of one WebSocket: the first byte of each message is its channel. Source: streaming pkg/httpstream/wsstream Conn. */
 import { Readable, Writable } from "node:stream";
 import type { WireClock } from "./call.js";
-import { Valve } from "./valve.js";
+import { Backpressure } from "./valve.js";
 import type { WebSocket } from "./websocket.js";
 
 /** With v5, the client sends this byte and a channel's number to close the channel. */
 const CLOSE = 255;
 const ZERO = 48;
 /** The maximum size of unread data, above which the client's connection is not read. */
-const WAITING_BYTES = 256 * 1024;
+const HIGH_WATER_MARK = 256 * 1024;
 /** The maximum size of one message. */
 const MESSAGE_BYTES = 64 * 1024;
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
@@ -16,7 +16,7 @@ const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$
 export class Channels {
   private readonly readers = new Map<number, { take(bytes: Buffer): void; end(): void }>();
   private readonly streams: Readable[] = [];
-  private readonly valve: Valve;
+  private readonly valve: Backpressure;
   private readonly isBase64: boolean;
   private readonly canClose: boolean;
 
@@ -27,7 +27,7 @@ export class Channels {
     protocol: string,
     clock: WireClock,
   ) {
-    this.valve = new Valve(socket, clock);
+    this.valve = new Backpressure(socket, clock);
     this.isBase64 = protocol.includes("base64.");
     this.canClose = protocol.startsWith("v5.");
     socket.on("message", (message: Buffer) => this.take(message));
@@ -41,7 +41,7 @@ export class Channels {
   /** The data that the client sends on a channel. It ends when the client disconnects. */
   reader(channel: number): Readable {
     const more = (): void => this.valve.open(stream);
-    const stream: Readable = new Readable({ highWaterMark: WAITING_BYTES, read: more });
+    const stream: Readable = new Readable({ highWaterMark: HIGH_WATER_MARK, read: more });
     stream.on("error", () => {});
     stream.on("close", more);
     this.streams.push(stream);

@@ -1,20 +1,20 @@
 /** exec and attach. Sources: pkg/registry/core/pod/rest ExecREST and AttachREST, pkg/kubelet/server getExec and getAttach. */
 import type { Pod } from "../../kinds/schema/api/core.v1.js";
 import { badRequest } from "../errors.js";
-import { connectionOf, webSocketOf } from "../http/upgrade.js";
+import { getUpgradeConnection, getWebSocketConnection } from "../http/upgrade.js";
 import type { PodCall, StreamCall } from "./call.js";
 import { isRunning } from "./containers.js";
 import { attachOptions, execOptions } from "./options.js";
-import { checkNode, containerOf, podOf } from "./place.js";
+import { checkNode, resolveContainer, getPod } from "./place.js";
 import type { ContainerSession, CommandStreams, ContainerReference } from "./pods.js";
-import { refusePlainly } from "./refusals.js";
+import { sendKubeletError } from "./refusals.js";
 import { run } from "./run.js";
 import { TerminalSizes } from "./screen.js";
 import { socketClient, type StreamOptions } from "./socketclient.js";
 import { spdyClient } from "./spdyclient.js";
 
 /** Checks that the pod has a node that can be reached. */
-export function checkPlace({ services, name }: PodCall, pod: Pod): void {
+export function checkPodHost({ services, name }: PodCall, pod: Pod): void {
   const node = pod.spec?.nodeName;
   if (!node) throw badRequest(`pod ${name} does not have a host assigned`);
   checkNode(services, node);
@@ -22,14 +22,14 @@ export function checkPlace({ services, name }: PodCall, pod: Pod): void {
 
 export function exec(call: PodCall): Promise<void> {
   const { command, ...options } = execOptions(call.query);
-  const { pod, target } = place(call, options.container);
+  const { pod, target } = resolveTarget(call, options.container);
   checkUpgrade(call);
   return execIn(call, pod, target, options, command);
 }
 
 export function attach(call: PodCall): Promise<void> {
   const options = attachOptions(call.query);
-  const { pod, target } = place(call, options.container);
+  const { pod, target } = resolveTarget(call, options.container);
   checkUpgrade(call);
   return attachTo(call, pod, target, options);
 }
@@ -37,7 +37,7 @@ export function attach(call: PodCall): Promise<void> {
 /** The kubelet's implementation of `/exec`. */
 export function execIn(call: StreamCall, pod: Pod, target: ContainerReference, wanted: StreamOptions, command: readonly string[]): Promise<void> {
   const missing = isRunning(pod, target.container) ? undefined : `container not found ("${target.container}")`;
-  return talk(call, wanted, missing, {
+  return serveSession(call, wanted, missing, {
     command,
     failure: "error executing command in container",
     start: async (streams, screen) => {
@@ -62,18 +62,18 @@ export function attachTo(call: StreamCall, pod: Pod, target: ContainerReference,
     // the exit code belongs to the container, so it is in the container's status
     return { resize: (size) => session.resize(size), end: () => session.end(), exited: session.exited.then(() => 0) };
   };
-  return talk(call, { ...wanted, tty }, missing ?? clash, { command: [], failure: "error attaching to container", start });
+  return serveSession(call, { ...wanted, tty }, missing ?? clash, { command: [], failure: "error attaching to container", start });
 }
 
-function place(call: PodCall, named: string): { pod: Pod; target: ContainerReference } {
-  const pod = podOf(call.services, call.namespace, call.name);
-  const container = containerOf(pod, named);
-  checkPlace(call, pod);
+function resolveTarget(call: PodCall, named: string): { pod: Pod; target: ContainerReference } {
+  const pod = getPod(call.services, call.namespace, call.name);
+  const container = resolveContainer(pod, named);
+  checkPodHost(call, pod);
   return { pod, target: { namespace: call.namespace, pod: call.name, uid: pod.metadata?.uid ?? "", container } };
 }
 
 function checkUpgrade({ request }: PodCall): void {
-  if (!connectionOf(request.raw)) throw badRequest("Upgrade request required");
+  if (!getUpgradeConnection(request.raw)) throw badRequest("Upgrade request required");
 }
 
 /** What the client's streams are connected to. */
@@ -85,15 +85,15 @@ interface SessionStart {
   start(streams: CommandStreams, screen: TerminalSizes | undefined): Promise<ContainerSession>;
 }
 
-async function talk(call: StreamCall, options: StreamOptions, refusal: string | undefined, { command, failure, start }: SessionStart): Promise<void> {
+async function serveSession(call: StreamCall, options: StreamOptions, refusal: string | undefined, { command, failure, start }: SessionStart): Promise<void> {
   const request = call.request.raw;
   // a terminal has only one output
   const wanted = options.tty ? { ...options, stderr: false } : options;
-  if (!wanted.stdin && !wanted.stdout && !wanted.stderr) return refusePlainly(call, 400, "you must specify at least 1 of stdin, stdout, stderr");
-  if (refusal) return refusePlainly(call, 500, refusal);
-  const connection = connectionOf(request);
-  if (!connection) return refusePlainly(call, 500, "Upgrade request required\n");
-  const client = webSocketOf(request) ? await socketClient(call, connection, wanted, command) : await spdyClient(call, connection, wanted, command);
+  if (!wanted.stdin && !wanted.stdout && !wanted.stderr) return sendKubeletError(call, 400, "you must specify at least 1 of stdin, stdout, stderr");
+  if (refusal) return sendKubeletError(call, 500, refusal);
+  const connection = getUpgradeConnection(request);
+  if (!connection) return sendKubeletError(call, 500, "Upgrade request required\n");
+  const client = getWebSocketConnection(request) ? await socketClient(call, connection, wanted, command) : await spdyClient(call, connection, wanted, command);
   if (!client) return;
   const screen = options.tty ? new TerminalSizes(call.clock) : undefined;
   await run(client, (streams) => start(streams, screen), failure, call.clock, screen);

@@ -15,7 +15,7 @@ const WAITING: Readonly<Record<string, string>> = {
 };
 
 /** Why a container has no log; undefined when it has one. Source: pkg/kubelet validateContainerLogStatus. */
-export function withoutLog(pod: Pod, container: string, previous: boolean): string | undefined {
+export function validateContainerLogStatus(pod: Pod, container: string, previous: boolean): string | undefined {
   const what = `container ${JSON.stringify(container)} in pod ${JSON.stringify(pod.metadata?.name)}`;
   const status = statusOf(pod.status ?? {}, container);
   if (!status) return `${what} is not available`;

@@ -9,7 +9,7 @@ import { portForward } from "./portforward.js";
  * These subresources need the verb create, even for the GET of a WebSocket. Source: pkg/registry/core/pod/rest ensureAuthorizedForVerb
  * (AuthorizePodWebsocketUpgradeCreatePermission).
  */
-function checkMayCreate({ services, user, namespace, name, request }: PodCall, subresource: string): void {
+function authorizeCreate({ services, user, namespace, name, request }: PodCall, subresource: string): void {
   if (request.method === "POST") return;
   const asked = { user, verb: "create", group: "", resource: "pods", subresource, name, namespace };
   const { allowed, reason } = services.authorizer.authorize(asked);
@@ -27,7 +27,7 @@ export async function serveRunningPod(subresource: string, call: PodCall): Promi
   const handler = HANDLERS[subresource];
   if (!handler) return false;
   if (call.query.has("dryRun")) throw badRequest("dryRun is not supported");
-  checkMayCreate(call, subresource);
+  authorizeCreate(call, subresource);
   await handler(call);
   return true;
 }

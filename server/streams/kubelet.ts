@@ -6,8 +6,8 @@ import { attachTo, execIn } from "./command.js";
 import { isRunning } from "./containers.js";
 import { collectOutput } from "./output.js";
 import type { ContainerReference } from "./pods.js";
-import { asksForChannels, forwardTo } from "./portforward.js";
-import { refusePlainly, textOf } from "./refusals.js";
+import { isChannelRequest, forwardTo } from "./portforward.js";
+import { sendKubeletError, errorMessage } from "./refusals.js";
 
 interface NodeCall extends StreamCall {
   /** One of the node's pods. */
@@ -15,7 +15,7 @@ interface NodeCall extends StreamCall {
 }
 
 /** For servers that use only Node's own HTTP. */
-export function replyOn(raw: ServerResponse): StreamReply {
+export function createStreamReply(raw: ServerResponse): StreamReply {
   const reply: StreamReply = {
     raw,
     hijack: () => reply,
@@ -44,13 +44,13 @@ type Serve = (call: NodeCall, asked: StreamRequest) => Promise<void>;
 type StreamCheck = (call: NodeCall, query: URLSearchParams) => string | undefined;
 
 /** Source: cri-streaming remotecommand NewOptions. */
-function wantedBy(query: URLSearchParams) {
+function parseStreamOptions(query: URLSearchParams) {
   const [stdin, stdout, stderr, tty] = ["input", "output", "error", "tty"].map((name) => query.get(name) === "1") as [boolean, boolean, boolean, boolean];
   return { stdin, stdout, stderr: stderr && !tty, tty };
 }
 
 /** The error in the ports of a URL. Source: cri-streaming portforward NewV4Options. */
-function faultOf(ports: readonly string[]): string | undefined {
+function validatePorts(ports: readonly string[]): string | undefined {
   if (ports.length === 0) return 'query parameter "port" is required';
   for (const text of ports) {
     if (text === "") return 'query parameter "port" cannot be empty';
@@ -65,7 +65,7 @@ function faultOf(ports: readonly string[]): string | undefined {
 
 const FORM = /^application\/x-www-form-urlencoded\b/i;
 /** Longer forms are ignored. Source: net/http parsePostForm. */
-const LONGEST_FORM = 10 * 1024 * 1024;
+const MAX_FORM_BYTES = 10 * 1024 * 1024;
 
 /** A parameter from the body or the URL. Source: net/http FormValue. */
 async function formValue(request: IncomingMessage, query: URLSearchParams, name: string): Promise<string> {
@@ -74,41 +74,41 @@ async function formValue(request: IncomingMessage, query: URLSearchParams, name:
   if (FORM.test(request.headers["content-type"] ?? ""))
     for await (const chunk of request as AsyncIterable<Buffer>) {
       size += chunk.length;
-      if (size <= LONGEST_FORM) chunks.push(chunk);
+      if (size <= MAX_FORM_BYTES) chunks.push(chunk);
     }
-  const form = new URLSearchParams(size > LONGEST_FORM ? "" : Buffer.concat(chunks).toString());
+  const form = new URLSearchParams(size > MAX_FORM_BYTES ? "" : Buffer.concat(chunks).toString());
   return form.get(name) ?? query.get(name) ?? "";
 }
 
 /** Source: containerd's cappedWriter, maxExecSyncSize. */
-const MOST_OUTPUT = 16 * 1024 * 1024;
+const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 
 /** Runs a command to its end, and returns its output. Sources: getRun, RunInContainer, cri-client ExecSync. */
 const run: Serve = async (call, { pod, target, query }) => {
   const { request, reply, pods } = call;
   const command = (await formValue(request.raw, query, "cmd")).split(" ");
-  if (!isRunning(pod, target.container)) return refusePlainly(call, 500, `container not found ("${target.container}")`);
-  const [stdout, stderr] = [collectOutput(MOST_OUTPUT), collectOutput(MOST_OUTPUT)];
+  if (!isRunning(pod, target.container)) return sendKubeletError(call, 500, `container not found ("${target.container}")`);
+  const [stdout, stderr] = [collectOutput(MAX_OUTPUT_BYTES), collectOutput(MAX_OUTPUT_BYTES)];
   const session = await pods.exec(target, command, { stdout: stdout.stream, stderr: stderr.stream }, undefined);
   reply.raw.once("close", () => session.end());
   const code = await session.exited;
-  if (session.refusal) return refusePlainly(call, 500, `rpc error: code = Unknown desc = ${session.refusal}`);
-  if (code !== 0) return refusePlainly(call, 500, `command '${command.join(" ")}' exited with ${code}: ${stderr.bytes()}`);
+  if (session.refusal) return sendKubeletError(call, 500, `rpc error: code = Unknown desc = ${session.refusal}`);
+  if (code !== 0) return sendKubeletError(call, 500, `command '${command.join(" ")}' exited with ${code}: ${stderr.bytes()}`);
   const said = Buffer.concat([stdout.bytes(), stderr.bytes()]);
   if (said.length > 0) reply.header("content-type", "application/json");
   reply.send(said);
 };
 
 const NO_STREAMS = "you must specify at least 1 of stdin, stdout, stderr";
-const withoutStreams: StreamCheck = (_, query) => {
-  const { stdin, stdout, stderr } = wantedBy(query);
+const validateStreamOptions: StreamCheck = (_, query) => {
+  const { stdin, stdout, stderr } = parseStreamOptions(query);
   return stdin || stdout || stderr ? undefined : NO_STREAMS;
 };
 
-const exec: Serve = (call, { pod, target, query }) => execIn(call, pod, target, wantedBy(query), query.getAll("command"));
-const attach: Serve = (call, { pod, target, query }) => attachTo(call, pod, target, wantedBy(query));
+const exec: Serve = (call, { pod, target, query }) => execIn(call, pod, target, parseStreamOptions(query), query.getAll("command"));
+const attach: Serve = (call, { pod, target, query }) => attachTo(call, pod, target, parseStreamOptions(query));
 
-const withoutPorts: StreamCheck = (call, query) => (asksForChannels(call) ? faultOf(query.getAll("port")) : undefined);
+const validatePortOptions: StreamCheck = (call, query) => (isChannelRequest(call) ? validatePorts(query.getAll("port")) : undefined);
 const portForward: Serve = (call, { pod, query }) =>
   forwardTo(
     call,
@@ -124,32 +124,32 @@ interface StreamRoute {
 }
 
 const ROUTES: Readonly<Record<string, StreamRoute>> = {
-  attach: { serve: attach, check: withoutStreams, methods: ["GET", "POST"], hasContainer: true },
-  exec: { serve: exec, check: withoutStreams, methods: ["GET", "POST"], hasContainer: true },
-  portForward: { serve: portForward, check: withoutPorts, methods: ["GET", "POST"], hasContainer: false },
+  attach: { serve: attach, check: validateStreamOptions, methods: ["GET", "POST"], hasContainer: true },
+  exec: { serve: exec, check: validateStreamOptions, methods: ["GET", "POST"], hasContainer: true },
+  portForward: { serve: portForward, check: validatePortOptions, methods: ["GET", "POST"], hasContainer: false },
   run: { serve: run, methods: ["POST"], hasContainer: true },
 };
 
 /** Whether the first segment of a path is one of these endpoints. */
-export const leadsInside = (root: string): boolean => Object.hasOwn(ROUTES, root);
+export const isStreamEndpoint = (root: string): boolean => Object.hasOwn(ROUTES, root);
 
 /** `path`: `exec`, namespace, pod, optionally its UID, and the container. */
-export async function serveInside(call: NodeCall, path: readonly string[], query: URLSearchParams): Promise<void> {
+export async function serveStreamEndpoint(call: NodeCall, path: readonly string[], query: URLSearchParams): Promise<void> {
   const { serve, check, methods, hasContainer } = ROUTES[path[0] ?? ""] as StreamRoute;
   const [namespace = "", name = "", ...more] = path.slice(1);
   const container = hasContainer ? (more.pop() ?? "") : "";
   const [uid, ...others] = more;
-  if (!namespace || !name || (hasContainer && !container) || others.length > 0) return refusePlainly(call, 404, "404: Page Not Found");
-  if (!methods.includes(call.request.raw.method ?? "")) return refusePlainly(call, 405, "405: Method Not Allowed");
+  if (!namespace || !name || (hasContainer && !container) || others.length > 0) return sendKubeletError(call, 404, "404: Page Not Found");
+  if (!methods.includes(call.request.raw.method ?? "")) return sendKubeletError(call, 405, "405: Method Not Allowed");
   const fault = check?.(call, query);
-  if (fault) return refusePlainly(call, 400, fault);
+  if (fault) return sendKubeletError(call, 400, fault);
   const pod = call.pod(namespace, name);
-  if (!pod) return refusePlainly(call, 404, "pod does not exist");
+  if (!pod) return sendKubeletError(call, 404, "pod does not exist");
   const own = pod.metadata?.uid ?? "";
-  if (uid && uid !== own) return refusePlainly(call, hasContainer ? 500 : 404, hasContainer ? `container not found ("${container}")` : "pod not found");
+  if (uid && uid !== own) return sendKubeletError(call, hasContainer ? 500 : 404, hasContainer ? `container not found ("${container}")` : "pod not found");
   const target = { namespace, pod: name, uid: own, container };
   await serve(call, { pod, target, query }).catch((error) => {
     if (call.reply.raw.headersSent) throw error;
-    refusePlainly(call, 500, textOf(error));
+    sendKubeletError(call, 500, errorMessage(error));
   });
 }

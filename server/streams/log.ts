@@ -2,30 +2,30 @@
  * The log of a container, as the body of an answer or in messages of a WebSocket. Sources: pkg/registry/core/pod/rest LogREST, responsewriters.StreamObject.
  */
 import { badRequest } from "../errors.js";
-import { webSocketOf } from "../http/upgrade.js";
+import { getWebSocketConnection } from "../http/upgrade.js";
 import type { PodCall } from "./call.js";
-import { withoutLog } from "./containers.js";
+import { validateContainerLogStatus } from "./containers.js";
 import { logOptions } from "./options.js";
-import { checkNode, containerOf, podOf } from "./place.js";
+import { checkNode, resolveContainer, getPod } from "./place.js";
 import type { LogStream } from "./pods.js";
-import { refusedLog } from "./refusals.js";
+import { toLogError } from "./refusals.js";
 import { openWebSocket } from "./websocket.js";
 
 export async function sendLog(call: PodCall): Promise<void> {
   const { services, namespace, name, reply, request } = call;
   const options = logOptions(call.query, name);
-  const pod = podOf(services, namespace, name);
-  const container = containerOf(pod, options.container ?? "");
+  const pod = getPod(services, namespace, name);
+  const container = resolveContainer(pod, options.container ?? "");
   const node = pod.spec?.nodeName;
   if (!node) return void reply.code(204).send();
   checkNode(services, node);
-  const why = withoutLog(pod, container, options.previous === true);
+  const why = validateContainerLogStatus(pod, container, options.previous === true);
   if (why) throw badRequest(why);
   const target = { namespace, pod: name, uid: pod.metadata?.uid ?? "", container };
   const log = await call.pods.logs(target, { ...options, container }).catch((error) => {
-    throw refusedLog(error, name);
+    throw toLogError(error, name);
   });
-  const connection = webSocketOf(request.raw);
+  const connection = getWebSocketConnection(request.raw);
   if (!connection) return sendBody(call, log);
   reply.hijack();
   const opened = await openWebSocket(reply.raw, connection, ["", "binary.k8s.io", "base64.binary.k8s.io"]);

@@ -3,7 +3,7 @@ import { type FieldError, forbidden, invalid as invalidField } from "../../apima
 import type { PodAttachOptions, PodLogOptions } from "../../kinds/schema/api/core.v1.js";
 import { canonicalTime, TimeError } from "../../kinds/time.js";
 import { badRequest, invalid } from "../errors.js";
-import { flag, integer } from "../http/query.js";
+import { booleanParameter, integerParameter } from "../http/query.js";
 
 /** A time; an empty text means Go's zero time. Source: metav1.Time.UnmarshalQueryParameter. */
 function time(query: URLSearchParams, name: string): string | undefined {
@@ -21,14 +21,14 @@ function time(query: URLSearchParams, name: string): string | undefined {
 export function logOptions(query: URLSearchParams, pod: string): PodLogOptions {
   const options: PodLogOptions = {
     container: query.get("container") ?? "",
-    follow: flag(query, "follow") === true,
-    previous: flag(query, "previous") === true,
-    sinceSeconds: integer(query, "sinceSeconds"),
+    follow: booleanParameter(query, "follow") === true,
+    previous: booleanParameter(query, "previous") === true,
+    sinceSeconds: integerParameter(query, "sinceSeconds"),
     sinceTime: time(query, "sinceTime"),
-    timestamps: flag(query, "timestamps") === true,
-    tailLines: integer(query, "tailLines"),
-    limitBytes: integer(query, "limitBytes"),
-    insecureSkipTLSVerifyBackend: flag(query, "insecureSkipTLSVerifyBackend") === true,
+    timestamps: booleanParameter(query, "timestamps") === true,
+    tailLines: integerParameter(query, "tailLines"),
+    limitBytes: integerParameter(query, "limitBytes"),
+    insecureSkipTLSVerifyBackend: booleanParameter(query, "insecureSkipTLSVerifyBackend") === true,
   };
   const errors = logErrors(options, query.has("stream"));
   if (errors.length > 0) throw invalid({ group: "", kind: "PodLogOptions" }, pod, errors);
@@ -50,10 +50,10 @@ type AttachOptions = Required<Omit<PodAttachOptions, "kind" | "apiVersion">>;
 type ExecParameters = AttachOptions & { readonly command: readonly string[] };
 
 export const attachOptions = (query: URLSearchParams): AttachOptions => ({
-  stdin: flag(query, "stdin") === true,
-  stdout: flag(query, "stdout") === true,
-  stderr: flag(query, "stderr") === true,
-  tty: flag(query, "tty") === true,
+  stdin: booleanParameter(query, "stdin") === true,
+  stdout: booleanParameter(query, "stdout") === true,
+  stderr: booleanParameter(query, "stderr") === true,
+  tty: booleanParameter(query, "tty") === true,
   container: query.get("container") ?? "",
 });
 

@@ -5,7 +5,7 @@ import { get } from "../pipeline/get.js";
 import type { Services } from "../pipeline/types.js";
 
 /** Throws a 404 when it does not exist. */
-export function podOf(services: Services, namespace: string, name: string): Pod {
+export function getPod(services: Services, namespace: string, name: string): Pod {
   const kind = services.kinds.find("", "v1", "pods");
   if (!kind) throw new Error("pods are not served");
   return get(services, { kind, namespace, name, subresource: "" }).object as unknown as Pod;
@@ -16,7 +16,7 @@ const containersOf = ({ spec }: Pod): string[] =>
   [...(spec?.initContainers ?? []), ...(spec?.containers ?? []), ...(spec?.ephemeralContainers ?? [])].map(({ name }) => name);
 
 /** The container of the request; without a name the only one. Source: validateContainer. */
-export function containerOf(pod: Pod, named: string): string {
+export function resolveContainer(pod: Pod, named: string): string {
   const name = pod.metadata?.name;
   const all = containersOf(pod);
   if (named) {

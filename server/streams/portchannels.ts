@@ -3,7 +3,7 @@ import type { StreamCall } from "./call.js";
 import { Channels } from "./channels.js";
 import type { PodReference } from "./portstreams.js";
 import { pump } from "./pump.js";
-import { textOf } from "./refusals.js";
+import { errorMessage } from "./refusals.js";
 import { openWebSocket } from "./websocket.js";
 
 const PROTOCOLS = ["", "v4.channel.k8s.io", "v4.base64.channel.k8s.io"];
@@ -36,7 +36,7 @@ export async function forwardChannels(
     try {
       await pump({ source, sink: channels.writer(data) }, await pods.forward(place, port), clock);
     } catch (failure) {
-      channels.send(error, Buffer.from(textOf(failure)));
+      channels.send(error, Buffer.from(errorMessage(failure)));
     }
   };
   await Promise.all(ports.map(forward));

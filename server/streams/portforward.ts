@@ -2,19 +2,19 @@
 import type { Duplex } from "node:stream";
 import type { Pod } from "../../kinds/schema/api/core.v1.js";
 import { badRequest } from "../errors.js";
-import { asksForWebSocket, type UpgradeConnection, connectionOf, webSocketOf } from "../http/upgrade.js";
+import { isWebSocketRequest, type UpgradeConnection, getUpgradeConnection, getWebSocketConnection } from "../http/upgrade.js";
 import type { PodCall, StreamCall } from "./call.js";
-import { checkPlace } from "./command.js";
+import { checkPodHost } from "./command.js";
 import { hasSandbox } from "./containers.js";
 import { ports } from "./options.js";
-import { podOf } from "./place.js";
+import { getPod } from "./place.js";
 import type { ContainerReference } from "./pods.js";
 import { forwardChannels } from "./portchannels.js";
 import { PortStreams } from "./portstreams.js";
-import { refusePlainly } from "./refusals.js";
+import { sendKubeletError } from "./refusals.js";
 import { SpdyConnection } from "./spdy/connection.js";
 import { openSpdy } from "./spdy/upgrade.js";
-import { openWebSocket, protocolsOf, streamOf } from "./websocket.js";
+import { openWebSocket, requestedProtocols, toDuplex } from "./websocket.js";
 
 const PROTOCOL = "portforward.k8s.io";
 /** The protocol for SPDY in the messages of a WebSocket. */
@@ -23,31 +23,31 @@ const TUNNEL = "SPDY/3.1+";
 export async function portForward(call: PodCall): Promise<void> {
   const { services, namespace, name, query, request } = call;
   const wanted = ports(query);
-  const pod = podOf(services, namespace, name);
-  checkPlace(call, pod);
-  if (!connectionOf(request.raw)) throw badRequest("Upgrade request required");
-  if (asksForChannels(call)) {
-    if (wanted.length === 0) return refusePlainly(call, 400, 'query parameter "port" is required');
-    if (wanted.includes(0)) return refusePlainly(call, 400, `port "${wanted.join(",")}" must be > 0`);
+  const pod = getPod(services, namespace, name);
+  checkPodHost(call, pod);
+  if (!getUpgradeConnection(request.raw)) throw badRequest("Upgrade request required");
+  if (isChannelRequest(call)) {
+    if (wanted.length === 0) return sendKubeletError(call, 400, 'query parameter "port" is required');
+    if (wanted.includes(0)) return sendKubeletError(call, 400, `port "${wanted.join(",")}" must be > 0`);
   }
   return forwardTo(call, pod, wanted);
 }
 
-const asksForTunnel = ({ reply }: StreamCall): boolean =>
-  protocolsOf(reply.raw).some((protocol) => protocol.startsWith(TUNNEL) && protocol.endsWith(".k8s.io"));
+const isTunnelRequest = ({ reply }: StreamCall): boolean =>
+  requestedProtocols(reply.raw).some((protocol) => protocol.startsWith(TUNNEL) && protocol.endsWith(".k8s.io"));
 
 /** Whether a client uses WebSocket channels, and not SPDY in a WebSocket. */
-export const asksForChannels = (call: StreamCall): boolean => asksForWebSocket(call.request.raw.headers) && !asksForTunnel(call);
+export const isChannelRequest = (call: StreamCall): boolean => isWebSocketRequest(call.request.raw.headers) && !isTunnelRequest(call);
 
 /** The kubelet's implementation of `/portForward`. `wanted`: the ports, if they have channels. */
 export async function forwardTo(call: StreamCall, pod: Pod, wanted: readonly number[]): Promise<void> {
   const { namespace = "", name = "", uid = "" } = pod.metadata ?? {};
-  if (!hasSandbox(pod)) return refusePlainly(call, 500, `pod not found ("${name}_${namespace}")`);
-  const connection = connectionOf(call.request.raw);
-  if (!connection) return refusePlainly(call, 500, "Upgrade request required\n");
+  if (!hasSandbox(pod)) return sendKubeletError(call, 500, `pod not found ("${name}_${namespace}")`);
+  const connection = getUpgradeConnection(call.request.raw);
+  if (!connection) return sendKubeletError(call, 500, "Upgrade request required\n");
   const target = { namespace, pod: name, uid };
-  if (asksForChannels(call)) return forwardChannels(call, connection, target, wanted);
-  const isTunnel = webSocketOf(call.request.raw) !== undefined;
+  if (isChannelRequest(call)) return forwardChannels(call, connection, target, wanted);
+  const isTunnel = getWebSocketConnection(call.request.raw) !== undefined;
   const wire = isTunnel ? await tunnel(call, connection) : openSpdy(call, connection, [PROTOCOL])?.wire;
   if (wire) forwardStreams(call, wire, target);
 }
@@ -55,7 +55,7 @@ export async function forwardTo(call: StreamCall, pod: Pod, wanted: readonly num
 async function tunnel({ reply }: StreamCall, connection: UpgradeConnection): Promise<Duplex | undefined> {
   reply.hijack();
   const opened = await openWebSocket(reply.raw, connection, [TUNNEL + PROTOCOL]);
-  return opened && streamOf(opened.socket);
+  return opened && toDuplex(opened.socket);
 }
 
 function forwardStreams({ pods, clock, open }: StreamCall, wire: Duplex, target: Omit<ContainerReference, "container">): void {

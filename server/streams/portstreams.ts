@@ -1,7 +1,7 @@
 import type { WireClock } from "./call.js";
 import type { StreamingRuntime, ContainerReference } from "./pods.js";
 import { pump } from "./pump.js";
-import { textOf } from "./refusals.js";
+import { errorMessage } from "./refusals.js";
 import type { SpdyHandler } from "./spdy/connection.js";
 import type { SpdyHeaders } from "./spdy/headers.js";
 import type { SpdyStream } from "./spdy/stream.js";
@@ -77,7 +77,7 @@ export class PortStreams implements SpdyHandler {
       data.end();
       error.end();
     } catch (failure) {
-      error.end(textOf(failure), () => data.destroy());
+      error.end(errorMessage(failure), () => data.destroy());
     }
   }
 }

@@ -1,19 +1,19 @@
 /** The kubelet's refusals, as the API server passes them on. */
-import { ApiError, badRequest, custom, internalError } from "../errors.js";
+import { ApiError, badRequest, customError, internalError } from "../errors.js";
 import type { StreamCall } from "./call.js";
 
-export const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+export const errorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** The error for a refused log. Source: generic/rest GenericHttpResponseChecker. */
-export function refusedLog(error: unknown, pod: string): ApiError {
+export function toLogError(error: unknown, pod: string): ApiError {
   if (error instanceof ApiError) return error;
   const { status = 500 } = error as { status?: number };
-  if (status === 400) return badRequest(textOf(error));
-  if (status !== 404) return internalError(textOf(error));
-  return custom(404, "NotFound", `the server could not find the requested resource ( pods/log ${pod})`, { name: pod, kind: "pods/log" });
+  if (status === 400) return badRequest(errorMessage(error));
+  if (status !== 404) return internalError(errorMessage(error));
+  return customError(404, "NotFound", `the server could not find the requested resource ( pods/log ${pod})`, { name: pod, kind: "pods/log" });
 }
 
 /** Refuses with the kubelet's own text, which the API server passes on unchanged when the request was an upgrade. */
-export function refusePlainly({ reply }: StreamCall, code: number, text: string): void {
+export function sendKubeletError({ reply }: StreamCall, code: number, text: string): void {
   reply.code(code).header("content-type", "text/plain; charset=utf-8").send(text);
 }

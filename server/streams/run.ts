@@ -4,7 +4,7 @@ import { finished } from "node:stream/promises";
 import type { WireClock } from "./call.js";
 import type { CommandOutcome } from "./outcome.js";
 import type { ContainerSession, TerminalSize, CommandStreams } from "./pods.js";
-import { textOf } from "./refusals.js";
+import { errorMessage } from "./refusals.js";
 import type { TerminalSizes } from "./screen.js";
 
 /** The client's streams, for every protocol. */
@@ -62,7 +62,7 @@ export async function run(
     else screen?.tell(session);
     outcome = { code: await session.exited };
   } catch (error) {
-    outcome = { error: `${failure}: ${textOf(error)}` };
+    outcome = { error: `${failure}: ${errorMessage(error)}` };
   }
   if (isGone) return;
   const { stdin, stdout, stderr } = client.streams;

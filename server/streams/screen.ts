@@ -2,7 +2,7 @@ import type { WireClock } from "./call.js";
 import type { TerminalSize } from "./pods.js";
 
 /** Clients send the size of their terminal directly after they connect. This is the time to wait for it. */
-const PATIENCE_MS = 100;
+const INITIAL_SIZE_TIMEOUT_MS = 100;
 const USUAL: TerminalSize = { columns: 80, rows: 24 };
 
 /** The sizes of a client's terminal, which may arrive before the session exists. */
@@ -15,7 +15,7 @@ export class TerminalSizes {
 
   constructor(clock: WireClock) {
     this.first = new Promise((resolve) => {
-      const timer = clock.setTimeout(() => resolve(USUAL), PATIENCE_MS);
+      const timer = clock.setTimeout(() => resolve(USUAL), INITIAL_SIZE_TIMEOUT_MS);
       this.answer = (size) => {
         clock.clearTimeout(timer);
         resolve(size);

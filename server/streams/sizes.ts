@@ -1,11 +1,11 @@
 import type { TerminalSize } from "./pods.js";
 
 /** Longer text than any size, so it is invalid. */
-const MOST_TEXT = 1024;
+const MAX_MESSAGE_LENGTH = 1024;
 const MOST = 65_535;
 
 /** Reads the sizes of a client's terminal from a stream of JSON: `{"Width":80,"Height":24}`. Invalid ones are skipped, as in containerd. */
-export function sizes(report: (size: TerminalSize) => void): (bytes: Uint8Array) => void {
+export function createResizeDecoder(report: (size: TerminalSize) => void): (bytes: Uint8Array) => void {
   let text = "";
   return (bytes) => {
     text += Buffer.from(bytes).toString("latin1");
@@ -14,6 +14,6 @@ export function sizes(report: (size: TerminalSize) => void): (bytes: Uint8Array)
       text = text.slice(end + 1);
       if (columns > 0 && rows > 0 && columns <= MOST && rows <= MOST) report({ columns, rows });
     }
-    if (text.length > MOST_TEXT) text = "";
+    if (text.length > MAX_MESSAGE_LENGTH) text = "";
   };
 }

@@ -4,8 +4,8 @@ import type { StreamCall } from "./call.js";
 import { Channels } from "./channels.js";
 import { outcomeText, type StreamVersion } from "./outcome.js";
 import type { StreamClient } from "./run.js";
-import { sizes } from "./sizes.js";
-import { openWebSocket, protocolsOf } from "./websocket.js";
+import { createResizeDecoder } from "./sizes.js";
+import { openWebSocket, requestedProtocols } from "./websocket.js";
 
 /** Which streams a command has. */
 export interface StreamOptions {
@@ -28,7 +28,7 @@ export async function socketClient(
   command: readonly string[],
 ): Promise<StreamClient | undefined> {
   reply.hijack();
-  const opened = await openWebSocket(reply.raw, connection, protocolsOf(reply.raw).includes(V5) ? [V5] : OLDER);
+  const opened = await openWebSocket(reply.raw, connection, requestedProtocols(reply.raw).includes(V5) ? [V5] : OLDER);
   if (!opened) return undefined;
   const { socket, protocol } = opened;
   const version: StreamVersion = protocol === V5 ? 5 : protocol.startsWith("v4.") ? 4 : 1;
@@ -46,7 +46,7 @@ export async function socketClient(
   socket.on("close", () => open.delete(stop));
   return {
     streams,
-    onResize: (run) => channels.listen(RESIZE, sizes(run)),
+    onResize: (run) => channels.listen(RESIZE, createResizeDecoder(run)),
     onClose: (run) => void socket.on("close", run),
     finish(outcome) {
       const text = outcomeText(outcome, version, command);

@@ -2,7 +2,7 @@ import type { UpgradeConnection } from "../http/upgrade.js";
 import type { StreamCall } from "./call.js";
 import { outcomeText, type StreamVersion } from "./outcome.js";
 import type { StreamClient } from "./run.js";
-import { sizes } from "./sizes.js";
+import { createResizeDecoder } from "./sizes.js";
 import type { StreamOptions } from "./socketclient.js";
 import { SpdyConnection } from "./spdy/connection.js";
 import type { SpdyStream } from "./spdy/stream.js";
@@ -62,7 +62,7 @@ export function spdyClient(
       get streams() {
         return { stdin: of("stdin"), stdout: of("stdout"), stderr: of("stderr") };
       },
-      onResize: (run) => void of("resize")?.on("data", sizes(run)),
+      onResize: (run) => void of("resize")?.on("data", createResizeDecoder(run)),
       onClose: (run) => void closing.push(run),
       finish: (outcome) => void streams.get("error")?.end(outcomeText(outcome, version, command) ?? "", () => spdy.close()),
     };

@@ -1,7 +1,7 @@
 import type { WireClock } from "./call.js";
 
 /** The source of a client's data. */
-interface Tap {
+interface PausableSource {
   pause(): void;
   resume(): void;
   /** Sends a message that fails when the client has disconnected. */
@@ -14,12 +14,12 @@ const PING_MS = 5000;
  * Stops reading from a client while one of its readers has enough data, which limits the memory. A connection that is not read does not report its end, so
  * pings check meanwhile whether the client is still there.
  */
-export class Valve {
+export class Backpressure {
   private readonly full = new Set<object>();
   private timer: unknown;
 
   constructor(
-    private readonly tap: Tap,
+    private readonly tap: PausableSource,
     private readonly clock: WireClock,
   ) {}
 

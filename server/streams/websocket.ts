@@ -7,14 +7,14 @@ import type { UpgradeConnection } from "../http/upgrade.js";
 export type { WebSocket } from "ws";
 
 /** A longer message ends the connection. Source: x/net/websocket DefaultMaxPayloadBytes. */
-const MOST_MESSAGE_BYTES = 32 * 1024 * 1024;
+const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
 /** The interval of TCP keep-alive probes. Source: net.ListenConfig. */
 const KEEP_ALIVE_MS = 15_000;
 
 const library = loadOnce(() => import("ws"));
 
 /** The client's protocols, best first. */
-export const protocolsOf = (response: ServerResponse): string[] => {
+export const requestedProtocols = (response: ServerResponse): string[] => {
   const named = response.req.headers["sec-websocket-protocol"]?.trim();
   return named ? named.split(",").map((protocol) => protocol.trim()) : [];
 };
@@ -32,7 +32,7 @@ export async function openWebSocket(
   ours: readonly string[],
 ): Promise<NegotiatedWebSocket | undefined> {
   const { WebSocketServer } = await library();
-  const theirs = protocolsOf(response);
+  const theirs = requestedProtocols(response);
   const protocol = (theirs.length > 0 ? theirs : [""]).find((name) => ours.includes(name));
   response.detachSocket(socket);
   if (protocol === undefined) {
@@ -42,7 +42,7 @@ export async function openWebSocket(
   const server = new WebSocketServer({
     noServer: true,
     clientTracking: false,
-    maxPayload: MOST_MESSAGE_BYTES,
+    maxPayload: MAX_MESSAGE_BYTES,
     skipUTF8Validation: true,
   });
   // the library refuses names with a slash, such as the tunnel's, so it must not see the header
@@ -59,7 +59,7 @@ export async function openWebSocket(
 }
 
 /** The bytes of all messages, as one stream in each direction. */
-export async function streamOf(socket: WebSocket): Promise<Duplex> {
+export async function toDuplex(socket: WebSocket): Promise<Duplex> {
   const { createWebSocketStream } = await library();
   return createWebSocketStream(socket);
 }

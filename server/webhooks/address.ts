@@ -19,7 +19,7 @@ export interface UrlParts {
   readonly path: string;
 }
 
-export const textOf = ({ protocol, host, path }: UrlParts): string => `${protocol}//${host}${path}`;
+export const formatUrl = ({ protocol, host, path }: UrlParts): string => `${protocol}//${host}${path}`;
 
 /** Characters that Go escapes in a path, byte by byte. */
 const ESCAPED = /[^A-Za-z0-9\-_.~$&+,/:;=@]/g;
@@ -35,7 +35,7 @@ function clean(path: string): string {
   return escaped.length > 1 && escaped.endsWith("/") ? escaped.slice(0, -1) : escaped;
 }
 
-export function locationOf({ url = "", service }: WebhookAddress, timeoutSeconds: number): UrlParts {
+export function webhookUrl({ url = "", service }: WebhookAddress, timeoutSeconds: number): UrlParts {
   const query = `?timeout=${Math.ceil(timeoutSeconds)}s`;
   if (service) return { protocol: "https:", host: `${service.name}.${service.namespace}.svc:${service.port ?? 443}`, path: clean(service.path ?? "") + query };
   const [, protocol = "", host = "", path = ""] = /^([^/]*)\/\/([^/]*)(.*)$/.exec(url) ?? [];
@@ -44,7 +44,7 @@ export function locationOf({ url = "", service }: WebhookAddress, timeoutSeconds
 
 /** The target of a redirect. */
 export function resolveRedirect(from: UrlParts, to: string): UrlParts {
-  if (!URL.canParse(to, textOf(from))) throw new Error(`failed to parse Location header ${quote(to)}: parse ${quote(to)}: invalid URL`);
-  const url = new URL(to, textOf(from));
+  if (!URL.canParse(to, formatUrl(from))) throw new Error(`failed to parse Location header ${quote(to)}: parse ${quote(to)}: invalid URL`);
+  const url = new URL(to, formatUrl(from));
   return { protocol: url.protocol, host: url.host, path: url.pathname + url.search };
 }

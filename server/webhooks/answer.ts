@@ -4,7 +4,7 @@ import { yamlToJson } from "../codec/yaml.js";
 import { WebhookError } from "./post.js";
 
 /** The value of an answer; an empty answer is an empty object. Upstream's decoder reads text as YAML unless it begins like JSON. */
-export async function parseAnswer(text: string): Promise<unknown> {
+export async function parseWebhookResponse(text: string): Promise<unknown> {
   try {
     return /^\s*\{/.test(text) ? parseJson(text) : ((await yamlToJson(text)).value ?? {});
   } catch (error) {

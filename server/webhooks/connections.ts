@@ -3,8 +3,8 @@ import { Agent, type ClientRequestArgs } from "node:http";
 import { connect, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { type ConnectionOptions, connect as connectSafely, type TLSSocket } from "node:tls";
-import { endsOf, goError } from "./goerrors.js";
-import { certificateFault, type WebhookTrust } from "./trust.js";
+import { formatSocketAddresses, goError } from "./goerrors.js";
+import { verifyServerCertificate, type WebhookTrust } from "./trust.js";
 
 /** The server to connect to. */
 export interface ConnectionPeer {
@@ -75,7 +75,7 @@ export async function dial({ host, port, name, trust, connect: bring }: Connecti
       ? handshake(to, name, trust, protocol, (fault) => (fault === undefined ? ready() : fail(fault)))
       : (brought ?? connect({ host, port }));
     const connected = (): void => {
-      ends = endsOf(socket);
+      ends = formatSocketAddresses(socket);
       clearTimeout(limit);
       if (safely) limit = setTimeout(() => fail("net/http: TLS handshake timeout"), HANDSHAKE_MS);
       else ready();
@@ -99,7 +99,7 @@ function handshake(to: ConnectionOptions, name: string, trust: WebhookTrust, pro
     checkServerIdentity: () => undefined,
   });
   return socket.once("secureConnect", () => {
-    const fault = trust.isOpen ? undefined : certificateFault(socket, name, trust);
+    const fault = trust.isOpen ? undefined : verifyServerCertificate(socket, name, trust);
     done(fault === undefined ? undefined : `tls: failed to verify certificate: ${fault}`);
   });
 }

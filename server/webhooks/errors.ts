@@ -4,7 +4,7 @@ export class WebhookError extends Error {
 }
 
 /** The webhook cannot be called, because its configuration is invalid. Upstream's text is "could not get REST client". */
-export class UnusableAddress extends WebhookError {
+export class WebhookConfigError extends WebhookError {
   override name = "UnusableAddress";
 }
 
@@ -12,7 +12,7 @@ export class UnusableAddress extends WebhookError {
  * The pods of the webhook's service are simulated, so they cannot answer. Admission continues without the answer, and sends the client `warning`, which is the
  * same for all webhooks of a service. With strict webhooks this error does not occur.
  */
-export class SimulatedService extends WebhookError {
+export class SimulatedServiceError extends WebhookError {
   override name = "SimulatedService";
 
   constructor(

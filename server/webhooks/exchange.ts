@@ -4,7 +4,7 @@ import type { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { type WebhookAgent, GoDialError, type ConnectionPeer } from "./connections.js";
 import { WebhookError } from "./errors.js";
-import { endsOf, goError, MAX_HEADER_BYTES } from "./goerrors.js";
+import { formatSocketAddresses, goError, MAX_HEADER_BYTES } from "./goerrors.js";
 
 export interface WebhookCall {
   readonly method: "POST" | "GET";
@@ -35,16 +35,16 @@ export const HEADERS = { "user-agent": "kube-apiserver-admission", accept: "appl
  * One and a half times the limit of a request, which is enough for the patch of any object in base64. kube-apiserver has no limit here, and reads even 100 MB;
  * in mockube all other clients would wait.
  */
-const MAX_ANSWER_BYTES = 4.5 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 4.5 * 1024 * 1024;
 
 /** The error for an incomplete or too long answer. */
-const unread = (why: string): WebhookError => new WebhookError(`unexpected error when reading response body. Please retry. Original error: ${why}`);
+const readBodyError = (why: string): WebhookError => new WebhookError(`unexpected error when reading response body. Please retry. Original error: ${why}`);
 
 const LATE = "context deadline exceeded";
 
 /** Go's error after the deadline. */
 export function createTimeoutError({ isClients }: Deadline, answered: boolean): Error {
-  if (answered) return unread(isClients ? "net/http: request canceled (Client.Timeout or context cancellation while reading body)" : LATE);
+  if (answered) return readBodyError(isClients ? "net/http: request canceled (Client.Timeout or context cancellation while reading body)" : LATE);
   return new Error(isClients ? `${LATE} (Client.Timeout exceeded while awaiting headers)` : LATE);
 }
 
@@ -74,11 +74,11 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
     };
     const sent: ClientRequest = request(options);
     sent.on("socket", (socket) => {
-      ends = endsOf(socket);
+      ends = formatSocketAddresses(socket);
     });
     sent.on("error", (error: NodeJS.ErrnoException) => {
       if (!answered && sent.reusedSocket && error.code === "ECONNRESET") end(() => exchange(agent, call, deadline).then(resolve, reject));
-      else if (answered) fail(unread(bodyFault(error.code)));
+      else if (answered) fail(readBodyError(bodyErrorText(error.code)));
       else fail(error instanceof GoDialError || error instanceof WebhookError ? error : new Error(goError(error, peer.host, ends)));
     });
     const arrived = (response: IncomingMessage): void => {
@@ -98,11 +98,11 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
   });
 }
 
-const BODY_FAULTS: Readonly<Record<string, string>> = {
+const BODY_ERRORS: Readonly<Record<string, string>> = {
   Z_DATA_ERROR: "gzip: invalid header",
   HPE_INVALID_CHUNK_SIZE: "invalid byte in chunk length",
 };
-const bodyFault = (code = ""): string => BODY_FAULTS[code] ?? "unexpected EOF";
+const bodyErrorText = (code = ""): string => BODY_ERRORS[code] ?? "unexpected EOF";
 
 /** The length of an answer that is enough to find its error. */
 const BEGINNING_BYTES = 16 * 1024;
@@ -138,19 +138,19 @@ export async function read(response: Readable, headers: IncomingHttpHeaders, isG
         pause = size + TURN_BYTES;
         await nextTurn();
       }
-      if (size <= MAX_ANSWER_BYTES) continue;
+      if (size <= MAX_RESPONSE_BYTES) continue;
       response.destroy();
-      if (isGood && parts[0]?.[0] === BRACE) throw unread(`more than ${MAX_ANSWER_BYTES} bytes`);
-      return textOf(Buffer.concat(parts).subarray(0, BEGINNING_BYTES));
+      if (isGood && parts[0]?.[0] === BRACE) throw readBodyError(`more than ${MAX_RESPONSE_BYTES} bytes`);
+      return decodeUtf8(Buffer.concat(parts).subarray(0, BEGINNING_BYTES));
     }
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     // an empty body with Content-Encoding gzip is valid
     if (code === "Z_BUF_ERROR" && unpacked?.bytesWritten === 0) return "";
-    throw error instanceof WebhookError ? error : unread(bodyFault(code));
+    throw error instanceof WebhookError ? error : readBodyError(bodyErrorText(code));
   }
-  return size === 0 && isBlank ? " " : textOf(Buffer.concat(parts));
+  return size === 0 && isBlank ? " " : decodeUtf8(Buffer.concat(parts));
 }
 
 /** Without a byte order mark, which upstream's decoder accepts. */
-const textOf = (bytes: Buffer): string => new TextDecoder().decode(bytes);
+const decodeUtf8 = (bytes: Buffer): string => new TextDecoder().decode(bytes);

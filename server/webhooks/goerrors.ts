@@ -19,7 +19,7 @@ interface SocketFailure extends NodeJS.ErrnoException {
 }
 
 /** Both ends of a connection, as Go prints them. */
-export const endsOf = (socket: { localAddress?: string; localPort?: number; remoteAddress?: string; remotePort?: number }): string =>
+export const formatSocketAddresses = (socket: { localAddress?: string; localPort?: number; remoteAddress?: string; remotePort?: number }): string =>
   socket.remoteAddress === undefined ? "" : `${at(socket.localAddress, socket.localPort)}->${at(socket.remoteAddress, socket.remotePort)}`;
 
 const at = (address = "", port = 0): string => `${address.includes(":") ? `[${address}]` : address}:${port}`;

@@ -6,11 +6,11 @@ import { once } from "node:events";
 import type { IncomingHttpHeaders, IncomingHttpStatusHeader } from "node:http2";
 import { GoDialError, dial } from "./connections.js";
 import { type WebhookCall, type Deadline, type WebhookReply, HEADERS, createTimeoutError, read } from "./exchange.js";
-import { isOnThisMachine } from "./programs.js";
+import { isLoopbackAddress } from "./programs.js";
 
 /** Whether a request that failed with this error can be repeated over HTTP/2. */
 export const isForHttp2 = (error: unknown, { peer }: WebhookCall): boolean =>
-  error instanceof GoDialError && error.message.endsWith("tls: no application protocol") && peer.name === peer.host && isOnThisMachine(peer);
+  error instanceof GoDialError && error.message.endsWith("tls: no application protocol") && peer.name === peer.host && isLoopbackAddress(peer);
 
 export async function exchangeOverHttp2({ method, host, path, body, peer }: WebhookCall, deadline: Deadline): Promise<WebhookReply> {
   // loaded on demand, because few webhooks need it

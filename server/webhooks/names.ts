@@ -8,7 +8,7 @@ const covers = (pattern: string, name: string): boolean =>
   pattern === name || (pattern.startsWith("*.") && name.includes(".") && pattern.slice(1) === name.slice(name.indexOf(".")));
 
 /** The error, undefined when the host matches. Only alternative names count, in the form that Node prints; the common name does not. */
-export function nameFault(host: string, alternatives = "", commonName = ""): string | undefined {
+export function verifyHostname(host: string, alternatives = "", commonName = ""): string | undefined {
   const names = alternatives.split(", ").filter(Boolean);
   const of = (type: string): string[] => names.flatMap((name) => (name.startsWith(type) ? [name.slice(type.length)] : []));
   const isAddress = isIP(host) !== 0;

@@ -2,17 +2,17 @@
  * Calls webhooks over HTTPS, with the limits and the exact errors of upstream's client. It does not know the content of requests.
  * Sources: apiserver pkg/util/webhook/client.go, client-go rest/request.go and with_retry.go, Go's net/http Client.
  */
-import { connectThrough, type FindProxy, isForwarded, proxiesOf, proxyHeaders, type Target } from "../egress/proxy.js";
-import { type UrlParts, locationOf, resolveRedirect, textOf, type WebhookAddress } from "./address.js";
+import { connectThrough, type FindProxy, isForwarded, proxyFromEnvironment, proxyHeaders, type Target } from "../egress/proxy.js";
+import { type UrlParts, webhookUrl, resolveRedirect, formatUrl, type WebhookAddress } from "./address.js";
 import { WebhookAgent, dial, type ConnectionPeer, unreachable } from "./connections.js";
-import { SimulatedService, WebhookError } from "./errors.js";
+import { SimulatedServiceError, WebhookError } from "./errors.js";
 import { type WebhookCall, type Deadline, type WebhookReply, exchange, HEADERS } from "./exchange.js";
 import { exchangeOverHttp2, isForHttp2 } from "./http2.js";
-import { refusalText } from "./status.js";
-import { type WebhookTrust, Trusts } from "./trust.js";
+import { responseErrorText } from "./status.js";
+import { type WebhookTrust, TrustCache } from "./trust.js";
 
 export type { WebhookAddress } from "./address.js";
-export { SimulatedService, UnusableAddress, WebhookError } from "./errors.js";
+export { SimulatedServiceError, WebhookConfigError, WebhookError } from "./errors.js";
 
 /** The server to connect to instead of the host in the URL. */
 type ServiceAddress = Pick<ConnectionPeer, "host" | "port" | "connect">;
@@ -38,23 +38,23 @@ const CLIENT_SECONDS = 30;
  * `isClosed`: no URL can be called, whatever configured it. `findProxy`: the proxy for URLs. kube-apiserver also uses a proxy for services unless NO_PROXY has
  * `.svc`; but the cluster's own network is in this process, where no proxy is needed.
  */
-export function createWebhookClient(findService: FindService, isClosed = false, findProxy: FindProxy = proxiesOf(process.env)): WebhookClient {
+export function createWebhookClient(findService: FindService, isClosed = false, findProxy: FindProxy = proxyFromEnvironment(process.env)): WebhookClient {
   const agent = new WebhookAgent();
-  const ways: WaysOut = { agent, isClosed, findProxy };
-  const trusts = new Trusts();
+  const ways: WebhookTransports = { agent, isClosed, findProxy };
+  const trusts = new TrustCache();
   return {
     async post(to, body, timeoutSeconds) {
       const trust = trusts.of(to.caBundle);
-      const location = locationOf(to, timeoutSeconds);
+      const location = webhookUrl(to, timeoutSeconds);
       const deadline = { at: performance.now() + timeoutSeconds * 1000, isClients: timeoutSeconds >= CLIENT_SECONDS };
       const { service } = to;
-      const conversation = new WebhookConversation(ways, trust, location, body, deadline);
+      const conversation = new RetryingWebhookRequest(ways, trust, location, body, deadline);
       try {
         return await conversation.answer(service && findService(service.namespace, service.name, service.port ?? 443));
       } catch (error) {
-        if (error instanceof WebhookError && !(error instanceof SimulatedService)) throw error;
+        if (error instanceof WebhookError && !(error instanceof SimulatedServiceError)) throw error;
         const message = `Post "${conversation.asked}": ${(error as Error).message}`;
-        throw error instanceof SimulatedService ? new SimulatedService(message, error.warning) : new WebhookError(message);
+        throw error instanceof SimulatedServiceError ? new SimulatedServiceError(message, error.warning) : new WebhookError(message);
       }
     },
     close: () => agent.destroy(),
@@ -62,7 +62,7 @@ export function createWebhookClient(findService: FindService, isClosed = false, 
 }
 
 /** How webhooks are reached. */
-interface WaysOut {
+interface WebhookTransports {
   readonly agent: WebhookAgent;
   /** Whether only services of the cluster can be reached. */
   readonly isClosed: boolean;
@@ -70,18 +70,18 @@ interface WaysOut {
 }
 
 /** A question, until there is an answer: it follows redirects, and waits where the webhook asks for it. */
-class WebhookConversation {
+class RetryingWebhookRequest {
   /** The last URL, for errors. */
   asked: string;
 
   constructor(
-    private readonly ways: WaysOut,
+    private readonly ways: WebhookTransports,
     private readonly trust: WebhookTrust,
     private readonly first: UrlParts,
     private readonly body: string,
     private readonly deadline: Deadline,
   ) {
-    this.asked = textOf(first);
+    this.asked = formatUrl(first);
   }
 
   /** `instead` is the server to connect to instead of the first host. */
@@ -90,7 +90,7 @@ class WebhookConversation {
       const answer = await this.follow(instead);
       const wait = answer.headers["retry-after"] ?? "";
       const isBusy = (answer.code === 429 || answer.code >= 500) && /^\d+$/.test(wait);
-      if (!isBusy || retries === MAX_RETRIES) return textIn(answer);
+      if (!isBusy || retries === MAX_RETRIES) return bodyOrThrow(answer);
       await this.pause(Number(wait) * 1000);
     }
   }
@@ -98,7 +98,7 @@ class WebhookConversation {
   private async follow(instead: ServiceAddress | undefined): Promise<WebhookReply> {
     let location = this.first;
     let call: Pick<WebhookCall, "method" | "body"> = { method: "POST", body: this.body };
-    this.asked = textOf(location);
+    this.asked = formatUrl(location);
     for (let requests = 1; ; requests++) {
       const { host, path } = location;
       const to = this.peer(location);
@@ -112,7 +112,7 @@ class WebhookConversation {
         throw new Error(`stopped after ${MAX_REQUESTS} redirects`);
       }
       location = resolveRedirect(location, headers.location);
-      this.asked = textOf(location);
+      this.asked = formatUrl(location);
       if (code < 307) call = { method: "GET", body: "" };
     }
   }
@@ -141,7 +141,7 @@ class WebhookConversation {
     const connect: ConnectionPeer["connect"] = () =>
       connectThrough(proxy, target, ({ host, port, isSecure }) => dial({ host, port, ...(isSecure && { name: host, trust: this.trust }) }));
     const peer = { ...to, proxy, connect };
-    return isForwarded(proxy, target) ? { peer, path: textOf(location), headers: proxyHeaders(proxy) } : { peer };
+    return isForwarded(proxy, target) ? { peer, path: formatUrl(location), headers: proxyHeaders(proxy) } : { peer };
   }
 
   private async pause(ms: number): Promise<void> {
@@ -151,9 +151,9 @@ class WebhookConversation {
   }
 }
 
-function textIn({ code, headers, text }: WebhookReply): string {
+function bodyOrThrow({ code, headers, text }: WebhookReply): string {
   const type = headers["content-type"];
-  if (code !== 101 && (code < 200 || code > 206)) throw new WebhookError(refusalText(code, type, text));
+  if (code !== 101 && (code < 200 || code > 206)) throw new WebhookError(responseErrorText(code, type, text));
   if (text === "") throw new WebhookError(`0-length response with status code: ${code} and content type: ${type || HEADERS["content-type"]}`);
   return text;
 }

@@ -13,11 +13,11 @@ export interface ProgramAddress {
 export const SERVED_AT = "mockube.dev/served-at";
 
 /** Parses `127.0.0.1:9443`, `[::1]:9443` or `localhost:9443`; undefined for other text. */
-export function programAt(text: string): ProgramAddress | undefined {
+export function parseProgramAddress(text: string): ProgramAddress | undefined {
   const [, address, name = "", port = ""] = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d{1,5})$/.exec(text) ?? [];
   const host = address ?? name;
   const isHost = address === undefined ? /^[a-z0-9]([a-z0-9._-]*[a-z0-9])?$/i.test(name) : isIP(address) === 6;
   return isHost && Number(port) > 0 && Number(port) < 65536 ? { host, port: Number(port) } : undefined;
 }
 
-export const isOnThisMachine = ({ host }: ProgramAddress): boolean => host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
+export const isLoopbackAddress = ({ host }: ProgramAddress): boolean => host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));

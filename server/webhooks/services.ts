@@ -8,12 +8,12 @@ import type { ServiceSpec } from "../../kinds/schema/api/core.v1.js";
 import type { Endpoint } from "../../kinds/schema/api/discovery.v1.js";
 import type { StreamingRuntime } from "../streams/pods.js";
 import type { StoreView } from "../../storage/store.js";
-import { objectOf } from "../pipeline/objects.js";
+import { decodeEntry } from "../pipeline/objects.js";
 import { GoDialError, unreachable } from "./connections.js";
-import { SimulatedService } from "./errors.js";
+import { SimulatedServiceError } from "./errors.js";
 import { goError } from "./goerrors.js";
 import type { FindService } from "./post.js";
-import { isOnThisMachine, type ProgramAddress, programAt, SERVED_AT } from "./programs.js";
+import { isLoopbackAddress, type ProgramAddress, parseProgramAddress, SERVED_AT } from "./programs.js";
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 
@@ -30,19 +30,19 @@ export interface ServiceRouting {
 }
 
 /** The program that a user has put behind a service. Throws when the service's annotation is not an address on this machine. */
-export function programBehind(
+export function findServiceProgram(
   programs: ServiceRouting["programs"],
   namespace: string,
   name: string,
   port: number,
-  annotations: Resolved["annotations"],
+  annotations: ResolvedService["annotations"],
 ): ProgramAddress | undefined {
   const known = `${name}.${namespace}`;
   return programs?.get(`${known}:${port}`) ?? programs?.get(known) ?? annotated(name, annotations[SERVED_AT]);
 }
 
 /** The service's address for the API server. */
-interface Resolved {
+interface ResolvedService {
   /** The cluster IP, or the external name. */
   readonly host: string;
   readonly isExternal: boolean;
@@ -50,10 +50,10 @@ interface Resolved {
 }
 
 /** Throws errors with upstream's texts. */
-export function resolveService(store: StoreView, namespace: string, name: string, port: number): Resolved {
+export function resolveService(store: StoreView, namespace: string, name: string, port: number): ResolvedService {
   const entry = store.get(storageKey(service, namespace, name));
   if (!entry) throw new Error(`service ${quote(name)} not found`);
-  const { metadata, spec } = objectOf(entry, service);
+  const { metadata, spec } = decodeEntry(entry, service);
   const { type, clusterIP = "", externalName = "", ports } = spec as ServiceSpec;
   const isExternal = type === "ExternalName";
   if (type === "ClusterIP" && clusterIP === "None") throw new Error('cannot route to service with ClusterIP "None"');
@@ -65,24 +65,24 @@ export function resolveService(store: StoreView, namespace: string, name: string
  * A cluster IP leads to programs in pods, and never out of the cluster's own network, where the address may belong to another machine. Programs that a user has
  * named come first. Without a ready pod, the error is that of any cluster. An ExternalName leads to that name.
  */
-export function findServices(store: StoreView, { programs, strict = false, isClosed = false, pods }: ServiceRouting = {}): FindService {
+export function createServiceResolver(store: StoreView, { programs, strict = false, isClosed = false, pods }: ServiceRouting = {}): FindService {
   return (namespace, name, port) => {
     const { host, isExternal, annotations } = resolveService(store, namespace, name, port);
-    const program = programBehind(programs, namespace, name, port, isClosed ? {} : annotations);
+    const program = findServiceProgram(programs, namespace, name, port, isClosed ? {} : annotations);
     if (program) return program;
     if (isExternal && isClosed) throw unreachable(host, port);
     if (isExternal) return { host, port };
     const unanswered = (): Error => {
-      const refused = goError(dialled("ECONNREFUSED", host, port), host, "");
-      return strict ? new GoDialError(refused) : new SimulatedService(refused, simulatedWarning(`${name}.${namespace}`));
+      const refused = goError(connectionError("ECONNREFUSED", host, port), host, "");
+      return strict ? new GoDialError(refused) : new SimulatedServiceError(refused, simulatedWarning(`${name}.${namespace}`));
     };
-    if (!hasEndpoints(store, namespace, name)) throw new GoDialError(goError(dialled("ECONNREFUSED", host, port), host, ""));
+    if (!hasEndpoints(store, namespace, name)) throw new GoDialError(goError(connectionError("ECONNREFUSED", host, port), host, ""));
     const running = pods?.();
     if (!running) throw unanswered();
     const connect = async (): Promise<Duplex> => {
       const connection = await running.connect(host, port).catch(({ code }: NodeJS.ErrnoException) => {
         // an endpoint that is not a pod stands for a server outside
-        throw code === "EHOSTUNREACH" ? unanswered() : new GoDialError(goError(dialled(code, host, port), host, ""));
+        throw code === "EHOSTUNREACH" ? unanswered() : new GoDialError(goError(connectionError(code, host, port), host, ""));
       });
       if (!connection.isSimulated) return connection;
       connection.destroy();
@@ -93,13 +93,13 @@ export function findServices(store: StoreView, { programs, strict = false, isClo
 }
 
 /** Node's error for a failed connection. */
-const dialled = (code: string | undefined, address: string, port: number): NodeJS.ErrnoException =>
+const connectionError = (code: string | undefined, address: string, port: number): NodeJS.ErrnoException =>
   Object.assign(new Error(code), { code, syscall: "connect", address, port });
 
 function annotated(name: string, text: string | undefined): ProgramAddress | undefined {
   if (text === undefined) return undefined;
-  const program = programAt(text);
-  if (program && isOnThisMachine(program)) return program;
+  const program = parseProgramAddress(text);
+  if (program && isLoopbackAddress(program)) return program;
   throw new Error(`annotation ${SERVED_AT} of service ${quote(name)} must be an address of this machine, such as 127.0.0.1:9443, not ${quote(text)}`);
 }
 
@@ -109,7 +109,7 @@ const simulatedWarning = (known: string): string =>
 
 /** Whether the service has a ready endpoint. */
 function hasEndpoints(store: StoreView, namespace: string, name: string): boolean {
-  const slices = store.list(`${storagePrefix(endpointSlice)}${namespace}/`).entries.map((entry) => objectOf(entry, endpointSlice));
+  const slices = store.list(`${storagePrefix(endpointSlice)}${namespace}/`).entries.map((entry) => decodeEntry(entry, endpointSlice));
   return slices.some(
     ({ metadata, endpoints }) =>
       metadata.labels?.[SERVICE_NAME] === name && (endpoints as Endpoint[] | null)?.some(({ conditions }) => conditions?.ready ?? true),

@@ -33,7 +33,7 @@ function statusMessage(body: string): string | undefined {
  * The error for an answer with this code. `type` is its Content-Type. `about`: the requested resource, where client-go knows it, such as `get
  * pods.metrics.k8s.io`.
  */
-export function refusalText(code: number, type: string | undefined, body: string, about?: string): string {
+export function responseErrorText(code: number, type: string | undefined, body: string, about?: string): string {
   const told = statusMessage(body);
   if (told !== undefined) return told;
   return about === undefined ? generalText(code, type, body) : `${generalText(code, type, body)} (${about})`;

@@ -2,8 +2,8 @@
 import { X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
 import { quote } from "../../apimachinery/field.js";
-import { UnusableAddress } from "./errors.js";
-import { nameFault } from "./names.js";
+import { WebhookConfigError } from "./errors.js";
+import { verifyHostname } from "./names.js";
 
 /** The authorities in a caBundle, or the machine's. */
 export interface WebhookTrust {
@@ -24,17 +24,17 @@ export interface ClientIdentity {
 /** Go accepts a block only if its first and last line contain nothing else. */
 const PEM = /^-----BEGIN CERTIFICATE-----\s+[\sA-Za-z0-9+/=]+^-----END CERTIFICATE-----\s*$/gm;
 
-function certificatesIn(pem: string): readonly string[] {
+function splitPemCertificates(pem: string): readonly string[] {
   const found = pem.match(PEM) ?? [];
-  if (found.length === 0) throw new UnusableAddress("unable to load root certificates: unable to parse bytes as PEM block");
+  if (found.length === 0) throw new WebhookConfigError("unable to load root certificates: unable to parse bytes as PEM block");
   return found;
 }
 
 /** More bundles than clusters usually have webhooks. */
-const MAX_KEPT = 200;
+const MAX_CACHED = 200;
 
 /** Parses each bundle once: a context with the machine's authorities takes some milliseconds. */
-export class Trusts {
+export class TrustCache {
   readonly #known = new Map<string, WebhookTrust>();
   #next = 0;
 
@@ -44,7 +44,7 @@ export class Trusts {
   of(caBundle = "", isOpen = false): WebhookTrust {
     const known = this.#known.get(caBundle);
     if (known?.isOpen === isOpen) return known;
-    const certificates = caBundle === "" ? undefined : certificatesIn(Buffer.from(caBundle, "base64").toString("latin1"));
+    const certificates = caBundle === "" ? undefined : splitPemCertificates(Buffer.from(caBundle, "base64").toString("latin1"));
     const trust = {
       id: this.#next++,
       // Go trusts every certificate in the bundle, even if it is not an authority
@@ -52,7 +52,7 @@ export class Trusts {
       bundle: (certificates ?? []).map((pem) => new X509Certificate(pem)),
       isOpen,
     };
-    if (this.#known.size >= MAX_KEPT) this.#known.clear();
+    if (this.#known.size >= MAX_CACHED) this.#known.clear();
     this.#known.set(caBundle, trust);
     return trust;
   }
@@ -62,10 +62,10 @@ export class Trusts {
 const timeText = (time: Date): string => time.toISOString().replace(/\.\d+/, "");
 
 /** Why a webhook's certificate is not valid for `host`. */
-export function certificateFault(socket: TLSSocket, host: string, { bundle }: WebhookTrust, now = new Date()): string | undefined {
+export function verifyServerCertificate(socket: TLSSocket, host: string, { bundle }: WebhookTrust, now = new Date()): string | undefined {
   const { raw, subjectaltname, subject } = socket.getPeerCertificate();
   const shown = new X509Certificate(raw);
-  const fault = timeFault(shown, now) ?? nameFault(host, subjectaltname, String(subject.CN ?? ""));
+  const fault = validateValidityPeriod(shown, now) ?? verifyHostname(host, subjectaltname, String(subject.CN ?? ""));
   if (fault !== undefined || socket.authorized) return fault;
   const why = String(socket.authorizationError);
   // OpenSSL takes a certificate with the name of its authority for a self-signed one. Knative makes such certificates, and Go looks at the signature
@@ -79,9 +79,9 @@ export function certificateFault(socket: TLSSocket, host: string, { bundle }: We
 const FOR_SERVERS = ["1.3.6.1.5.5.7.3.1", "2.5.29.37.0"];
 
 const hasSigned = (authority: X509Certificate, shown: X509Certificate, now: Date): boolean =>
-  authority.ca && authority.subject === shown.issuer && timeFault(authority, now) === undefined && shown.verify(authority.publicKey);
+  authority.ca && authority.subject === shown.issuer && validateValidityPeriod(authority, now) === undefined && shown.verify(authority.publicKey);
 
-function timeFault({ validFrom, validTo }: X509Certificate, now: Date): string | undefined {
+function validateValidityPeriod({ validFrom, validTo }: X509Certificate, now: Date): string | undefined {
   const [from, to] = [new Date(validFrom), new Date(validTo)];
   if (now >= from && now <= to) return undefined;
   const where = now > to ? `after ${timeText(to)}` : `before ${timeText(from)}`;
@@ -97,7 +97,7 @@ function hint(shown: X509Certificate, bundle: readonly X509Certificate[], now: D
   const why = !candidate.ca
     ? "x509: invalid signature: parent certificate cannot sign this kind of certificate"
     : shown.verify(candidate.publicKey)
-      ? (timeFault(candidate, now) ?? "")
+      ? (validateValidityPeriod(candidate, now) ?? "")
       : (FAILURES[candidate.publicKey.asymmetricKeyType ?? ""] ?? "crypto/rsa: verification error");
   if (why === "") return "";
   const name = /^(?:CN|O)=(.*)$/m.exec(candidate.subject)?.[1] ?? "";

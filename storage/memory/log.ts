@@ -1,8 +1,8 @@
-import { sizeOf } from "../entry.js";
+import { entrySize } from "../entry.js";
 import { StorageError } from "../errors.js";
 import { ChangeEvent } from "../event.js";
 import { compareKeys } from "../keys.js";
-import type { Live, RevisionLog, LogState } from "../revisionlog.js";
+import type { LiveView, RevisionLog, LogState } from "../revisionlog.js";
 import { type KeyValue, FIRST_REVISION, type StoreEvent } from "../store.js";
 
 /** A write with the entry that it replaced. The event itself is not kept, because its encodings are only for current watchers. */
@@ -61,7 +61,7 @@ export class MemoryLog implements RevisionLog {
       const change: MemoryChange = { type, entry, previous };
       if ((entry.revision - this.#start) % CHUNK === 0) this.#chunks.push([]);
       this.#chunks[this.#chunks.length - 1].push(change);
-      this.#bytes += weight(change);
+      this.#bytes += retainedBytes(change);
       this.#revision = entry.revision;
     }
     while (this.#bytes > this.#limit && this.#chunks.length > 1) {
@@ -71,7 +71,7 @@ export class MemoryLog implements RevisionLog {
   }
 
   /** The live state, but with the previous entry of each key that has changed since `at`. */
-  listAt(prefix: string, at: number, from: string | undefined, limit: number | undefined, live: Live) {
+  listAt(prefix: string, at: number, from: string | undefined, limit: number | undefined, live: LiveView) {
     const before = new Map<string, KeyValue | undefined>();
     for (let revision = this.#revision; revision > at && revision >= this.#start; revision--) {
       const { entry, previous } = this.#at(revision);
@@ -134,9 +134,9 @@ export class MemoryLog implements RevisionLog {
   #forget(): void {
     const chunk = this.#chunks.shift() ?? [];
     this.#start += chunk.length;
-    for (const change of chunk) this.#bytes -= weight(change);
+    for (const change of chunk) this.#bytes -= retainedBytes(change);
   }
 }
 
 /** Only the bytes of replaced entries and tombstones count, because the store shares the others. */
-const weight = ({ type, entry, previous }: MemoryChange): number => OVERHEAD + sizeOf(previous) + (type === "delete" ? sizeOf(entry) : 0);
+const retainedBytes = ({ type, entry, previous }: MemoryChange): number => OVERHEAD + entrySize(previous) + (type === "delete" ? entrySize(entry) : 0);

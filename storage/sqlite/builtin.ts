@@ -1,16 +1,16 @@
 import type { Database, SqliteStatement } from "./driver.js";
 
 /** The parts of node:sqlite that are used; those that were added after Node 22.13 may be missing. */
-export interface BuiltIn {
-  readonly DatabaseSync: new (file: string) => BuiltInDatabase;
+export interface NodeSqlite {
+  readonly DatabaseSync: new (file: string) => NodeSqliteDatabase;
 }
-interface BuiltInDatabase {
+interface NodeSqliteDatabase {
   readonly isTransaction?: boolean;
-  prepare(sql: string): BuiltInStatement;
+  prepare(sql: string): NodeSqliteStatement;
   exec(sql: string): void;
   close(): void;
 }
-interface BuiltInStatement {
+interface NodeSqliteStatement {
   run(...values: unknown[]): unknown;
   get(...values: unknown[]): unknown;
   all(...values: unknown[]): unknown[];
@@ -18,9 +18,9 @@ interface BuiltInStatement {
 }
 
 /** Opens a database with Node's own SQLite, and adapts it to the interface of better-sqlite3. */
-export function openBuiltIn({ DatabaseSync }: BuiltIn, file: string): Database {
+export function openNodeSqlite({ DatabaseSync }: NodeSqlite, file: string): Database {
   const db = new DatabaseSync(file);
-  const prepare = (sql: string): SqliteStatement => new BuiltInStatements(db.prepare(sql));
+  const prepare = (sql: string): SqliteStatement => new NodeSqliteStatementAdapter(db.prepare(sql));
   return {
     get inTransaction() {
       return db.isTransaction ?? isInTransaction(db);
@@ -36,7 +36,7 @@ export function openBuiltIn({ DatabaseSync }: BuiltIn, file: string): Database {
 }
 
 /** Whether a transaction is open, tested by beginning one: only one can be open at a time. */
-function isInTransaction(db: BuiltInDatabase): boolean {
+function isInTransaction(db: NodeSqliteDatabase): boolean {
   try {
     db.exec("BEGIN");
   } catch {
@@ -46,16 +46,16 @@ function isInTransaction(db: BuiltInDatabase): boolean {
   return false;
 }
 
-export type RowShape = (row: unknown) => unknown;
+export type RowMapper = (row: unknown) => unknown;
 const asBuffer = (value: unknown): unknown => (value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : value);
 /** A row is a list if the statement supports that, else an object with its columns in order, which need different names. */
-const valuesOf = (row: unknown): unknown[] => (Array.isArray(row) ? row : Object.values(row as object)).map(asBuffer);
+const rowValues = (row: unknown): unknown[] => (Array.isArray(row) ? row : Object.values(row as object)).map(asBuffer);
 
-class BuiltInStatements implements SqliteStatement {
-  #shape: RowShape = (row) => Object.fromEntries(Object.entries(row as object).map(([name, value]) => [name, asBuffer(value)]));
-  readonly #statement: BuiltInStatement;
+class NodeSqliteStatementAdapter implements SqliteStatement {
+  #shape: RowMapper = (row) => Object.fromEntries(Object.entries(row as object).map(([name, value]) => [name, asBuffer(value)]));
+  readonly #statement: NodeSqliteStatement;
 
-  constructor(statement: BuiltInStatement) {
+  constructor(statement: NodeSqliteStatement) {
     this.#statement = statement;
   }
 
@@ -73,14 +73,14 @@ class BuiltInStatements implements SqliteStatement {
   }
 
   raw(): SqliteStatement {
-    return this.#lists(valuesOf);
+    return this.#lists(rowValues);
   }
 
   pluck(): SqliteStatement {
-    return this.#lists((row) => valuesOf(row)[0]);
+    return this.#lists((row) => rowValues(row)[0]);
   }
 
-  #lists(shape: RowShape): SqliteStatement {
+  #lists(shape: RowMapper): SqliteStatement {
     this.#statement.setReturnArrays?.(true);
     this.#shape = shape;
     return this;

@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import { StorageError } from "../errors.js";
-import { type BuiltIn, openBuiltIn } from "./builtin.js";
+import { type NodeSqlite, openNodeSqlite } from "./builtin.js";
 import { type Libsql, openLibsql } from "./libsql.js";
 
 /** The interface of SQLite that a store uses, which is that of better-sqlite3. */
@@ -93,9 +93,9 @@ function nodeSqlite(): SqliteDriver["open"] {
   const { emitWarning } = process;
   process.emitWarning = () => {};
   try {
-    const sqlite = process.getBuiltinModule?.("node:sqlite") as BuiltIn | undefined;
+    const sqlite = process.getBuiltinModule?.("node:sqlite") as NodeSqlite | undefined;
     if (!sqlite) throw new Error("this Node has no SQLite");
-    return (file) => openBuiltIn(sqlite, file);
+    return (file) => openNodeSqlite(sqlite, file);
   } finally {
     process.emitWarning = emitWarning;
   }
@@ -117,7 +117,7 @@ const CODES: Readonly<Record<number, string>> = {
 };
 
 /** The name of SQLite's result code: better-sqlite3 and libsql give the name, node:sqlite the extended number. Undefined for other errors. */
-export function codeOf(error: unknown): string | undefined {
+export function sqliteErrorCode(error: unknown): string | undefined {
   const { code, errcode } = error as { readonly code?: unknown; readonly errcode?: unknown };
   if (typeof errcode === "number") return `SQLITE_${CODES[errcode & 0xff] ?? errcode}`;
   return typeof code === "string" && code.startsWith("SQLITE_") ? code : undefined;

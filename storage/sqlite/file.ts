@@ -16,7 +16,7 @@ const APPLICATION_ID_AT = 68;
  * The database files that this process has open, by device and inode. POSIX locks belong to the process, and closing any descriptor of a file removes them. So
  * a file that is open here must not be opened again, not even to read its header.
  */
-const openHere = new Set<string | undefined>();
+const openFiles = new Set<string | undefined>();
 
 /**
  * Checks a file by its header before SQLite opens it, so that a refused file and its journals stay unchanged. Makes the folder and an empty file if they are
@@ -28,7 +28,7 @@ export function inspectFile(file: string, schema: SqliteSchema): void {
     // SQLite writes its journals into the same folder.
     accessSync(dirname(file), constants.W_OK | constants.X_OK);
   } catch (error) {
-    throw unwritable(file, error);
+    throw unwritableError(file, error);
   }
   const stat = statSync(file, { throwIfNoEntry: false });
   if (stat === undefined) {
@@ -36,20 +36,20 @@ export function inspectFile(file: string, schema: SqliteSchema): void {
     return;
   }
   if (!stat.isFile()) throw new StorageError("unwritable", `${file} cannot be written: it is not a regular file`);
-  if (openHere.has(identity(file))) throw locked(file);
+  if (openFiles.has(fileIdentity(file))) throw lockedError(file);
   try {
     accessSync(file, constants.R_OK | constants.W_OK);
   } catch (error) {
-    throw unwritable(file, error);
+    throw unwritableError(file, error);
   }
   if (stat.size > 0) checkHeader(file, readHeader(file), schema);
 }
 
 /** Records that this process has the file open; the returned function removes the record. */
-export function holdFile(file: string): () => void {
-  const id = identity(file);
-  openHere.add(id);
-  return () => openHere.delete(id);
+export function markFileOpen(file: string): () => void {
+  const id = fileIdentity(file);
+  openFiles.add(id);
+  return () => openFiles.delete(id);
 }
 
 /** Throws if this program does not support the schema version. */
@@ -61,15 +61,15 @@ export function checkVersion(file: string, version: number, schema: SqliteSchema
   );
 }
 
-export function locked(file: string, cause?: unknown): StorageError {
+export function lockedError(file: string, cause?: unknown): StorageError {
   return new StorageError("locked", `${file} is in use by another mockube: stop that one or choose another file`, cause);
 }
 
-export function notOurs(file: string, cause?: unknown): StorageError {
+export function foreignFileError(file: string, cause?: unknown): StorageError {
   return new StorageError("not-ours", `${file} was not written by mockube: the file is left as it is, choose another one`, cause);
 }
 
-export function unwritable(file: string, cause: unknown): StorageError {
+export function unwritableError(file: string, cause: unknown): StorageError {
   return new StorageError("unwritable", `${file} cannot be written: ${cause instanceof Error ? cause.message : String(cause)}`, cause);
 }
 
@@ -78,15 +78,15 @@ function createPrivate(file: string): void {
   try {
     closeSync(openSync(file, "a", 0o600));
   } catch (error) {
-    throw unwritable(file, error);
+    throw unwritableError(file, error);
   }
 }
 
 function checkHeader(file: string, header: Buffer, schema: SqliteSchema): void {
-  if (header.length < HEADER_BYTES || header.toString("latin1", 0, MAGIC.length) !== MAGIC) throw notOurs(file);
+  if (header.length < HEADER_BYTES || header.toString("latin1", 0, MAGIC.length) !== MAGIC) throw foreignFileError(file);
   // prepareToShrink writes a header of its own, and if the process is killed before the tables exist, only that is left
   if (header.readInt32BE(CAN_SHRINK_AT) !== 0 && [SCHEMA_COOKIE_AT, USER_VERSION_AT, APPLICATION_ID_AT].every((at) => header.readInt32BE(at) === 0)) return;
-  if (header.readInt32BE(APPLICATION_ID_AT) !== APPLICATION_ID) throw notOurs(file);
+  if (header.readInt32BE(APPLICATION_ID_AT) !== APPLICATION_ID) throw foreignFileError(file);
   checkVersion(file, header.readInt32BE(USER_VERSION_AT), schema);
 }
 
@@ -96,7 +96,7 @@ function readHeader(file: string): Buffer {
   try {
     descriptor = openSync(file, "r");
   } catch (error) {
-    throw unwritable(file, error);
+    throw unwritableError(file, error);
   }
   try {
     return header.subarray(0, readSync(descriptor, header, 0, HEADER_BYTES, 0));
@@ -106,7 +106,7 @@ function readHeader(file: string): Buffer {
 }
 
 /** Undefined if the file does not exist. */
-export function identity(file: string): string | undefined {
+export function fileIdentity(file: string): string | undefined {
   const stat = statSync(file, { bigint: true, throwIfNoEntry: false });
   return stat && `${stat.dev}:${stat.ino}`;
 }

@@ -5,7 +5,7 @@ import { CompactedError } from "../store.js";
 import type { Database, SqliteStatement } from "./driver.js";
 
 /** What the index of keys does not know of a row. */
-export interface FiledRow {
+export interface DiskRow {
   readonly created: number;
   readonly bytes: Buffer;
 }
@@ -13,7 +13,7 @@ export interface FiledRow {
 type JoinedRows = [revisions: string, created: string, sizes: string, values: Buffer | null];
 
 /** The most rows that are read at once. The largest objects have 1.5 MiB. */
-const MOST_AHEAD = 32;
+const MAX_READ_AHEAD_ROWS = 32;
 
 /**
  * Reads rows by their revisions. A call takes SQLite's drivers five times as long as a row, so a reader that goes from one key to the next gets more and more
@@ -23,7 +23,7 @@ export class RowReader {
   readonly #single: SqliteStatement;
   readonly #joined: SqliteStatement;
   /** The rows of the last call, and the revision of the key after them. */
-  #last = new Map<number, FiledRow>();
+  #last = new Map<number, DiskRow>();
   #next: number | undefined;
   #isClosed = false;
 
@@ -39,12 +39,12 @@ export class RowReader {
   }
 
   /** One of `revisions`, which are in the order of their keys. Undefined if a compaction has removed the row. */
-  read(revisions: readonly number[], place: number): FiledRow | undefined {
+  read(revisions: readonly number[], place: number): DiskRow | undefined {
     const revision = revisions[place];
     const known = this.#last.get(revision);
     if (known) return known;
     this.checkOpen();
-    const count = revision === this.#next ? Math.min(MOST_AHEAD, 4 * Math.max(1, this.#last.size)) : 1;
+    const count = revision === this.#next ? Math.min(MAX_READ_AHEAD_ROWS, 4 * Math.max(1, this.#last.size)) : 1;
     this.#last = (count > 1 && this.#together(revisions.slice(place, place + count))) || this.#alone(revision);
     this.#next = revisions[place + count];
     return this.#last.get(revision);
@@ -58,17 +58,17 @@ export class RowReader {
     this.#isClosed = true;
   }
 
-  #alone(revision: number): Map<number, FiledRow> {
+  #alone(revision: number): Map<number, DiskRow> {
     const row = this.#single.get(revision) as [created: number, bytes: Buffer] | undefined;
     return new Map(row && [[revision, { created: row[0], bytes: row[1] }]]);
   }
 
   /** Undefined if a value is no text, and was cut off at a zero byte: clients of etcd's API can store any bytes. */
-  #together(wanted: readonly number[]): Map<number, FiledRow> | undefined {
+  #together(wanted: readonly number[]): Map<number, DiskRow> | undefined {
     const columns = this.#joined.get(JSON.stringify(wanted)) as JoinedRows;
     const [revisions, created, sizes] = [0, 1, 2].map((i) => JSON.parse(columns[i] as string) as number[]);
     const values = columns[3] ?? Buffer.alloc(0);
-    const rows = new Map<number, FiledRow>();
+    const rows = new Map<number, DiskRow>();
     let end = 0;
     for (const [i, revision] of revisions.entries()) {
       rows.set(revision, { created: created[i], bytes: values.subarray(end, end + sizes[i]) });
@@ -79,10 +79,10 @@ export class RowReader {
 }
 
 /** Some thousand entries with neighbouring keys. */
-export class FiledEntries implements EntryBytes {
+export class DiskEntries implements EntryBytes {
   readonly #reader: Pick<RowReader, "read">;
   readonly #revisions: number[] = [];
-  #loaded: (FiledRow | undefined)[] | undefined;
+  #loaded: (DiskRow | undefined)[] | undefined;
 
   constructor(reader: Pick<RowReader, "read">) {
     this.#reader = reader;
@@ -93,7 +93,7 @@ export class FiledEntries implements EntryBytes {
     return this.#revisions.push(revision) - 1;
   }
 
-  get isFiled(): boolean {
+  get isOnDisk(): boolean {
     return this.#loaded === undefined;
   }
 
@@ -101,11 +101,11 @@ export class FiledEntries implements EntryBytes {
     return this.#row(place).bytes;
   }
 
-  sizeOf(place: number): number {
+  sizeAt(place: number): number {
     return this.at(place).length;
   }
 
-  createdOf(place: number): number {
+  createRevisionAt(place: number): number {
     return this.#row(place).created;
   }
 
@@ -114,7 +114,7 @@ export class FiledEntries implements EntryBytes {
     this.#loaded ??= this.#revisions.map((_, place) => this.#reader.read(this.#revisions, place));
   }
 
-  #row(place: number): FiledRow {
+  #row(place: number): DiskRow {
     const row = this.#loaded ? this.#loaded[place] : this.#reader.read(this.#revisions, place);
     // only a reader that took longer than the history lasts can still ask for it
     if (!row) throw new CompactedError(this.#revisions[place], this.#revisions[place] + 1);

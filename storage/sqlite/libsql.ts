@@ -1,5 +1,5 @@
 import type { Database, SqliteStatement } from "./driver.js";
-import type { RowShape } from "./builtin.js";
+import type { RowMapper } from "./builtin.js";
 
 /** The parts of libsql that are used. Values are passed as one list, because libsql takes a single Buffer for a list of names. */
 export type Libsql = new (file: string, options: { readonly timeout: number }) => LibsqlDatabase;
@@ -20,8 +20,8 @@ interface LibsqlStatement {
 
 /** Opens a database with libsql, and adapts it to the interface of better-sqlite3. */
 export function openLibsql(Installed: Libsql, file: string): Database {
-  const db = opened(Installed, file);
-  const prepare = (sql: string): SqliteStatement => new LibsqlStatements(db.prepare(sql));
+  const db = openConnection(Installed, file);
+  const prepare = (sql: string): SqliteStatement => new LibsqlStatementAdapter(db.prepare(sql));
   const pragma: Database["pragma"] = (text, options) => {
     const statement = db.prepare(`PRAGMA ${text}`);
     // run() only performs the first step, and each step of incremental_vacuum frees one page
@@ -38,13 +38,13 @@ export function openLibsql(Installed: Libsql, file: string): Database {
     exec: (sql) => db.exec(sql),
     pragma,
     close() {
-      if (file !== ":memory:") release(db, pragma);
+      if (file !== ":memory:") releaseLock(db, pragma);
       db.close();
     },
   };
 }
 
-function opened(Installed: Libsql, file: string): LibsqlDatabase {
+function openConnection(Installed: Libsql, file: string): LibsqlDatabase {
   try {
     return new Installed(file, { timeout: 0 });
   } catch (error) {
@@ -58,7 +58,7 @@ function opened(Installed: Libsql, file: string): LibsqlDatabase {
  * Releases the lock before closing, because libsql keeps a file open until its last statement is garbage-collected. With a WAL, SQLite would keep the lock, so
  * the WAL is first copied into the file and switched off.
  */
-function release(db: LibsqlDatabase, pragma: Database["pragma"]): void {
+function releaseLock(db: LibsqlDatabase, pragma: Database["pragma"]): void {
   const steps = [
     () => db.inTransaction && db.exec("ROLLBACK"),
     () => pragma("journal_mode = DELETE"),
@@ -75,8 +75,8 @@ function release(db: LibsqlDatabase, pragma: Database["pragma"]): void {
   }
 }
 
-class LibsqlStatements implements SqliteStatement {
-  #shape: RowShape = objectOf;
+class LibsqlStatementAdapter implements SqliteStatement {
+  #shape: RowMapper = normalizeRow;
 
   constructor(private readonly statement: LibsqlStatement) {}
 
@@ -101,7 +101,7 @@ class LibsqlStatements implements SqliteStatement {
     return this.#lists((row) => (row as unknown[])[0]);
   }
 
-  #lists(shape: RowShape): SqliteStatement {
+  #lists(shape: RowMapper): SqliteStatement {
     this.statement.raw();
     this.#shape = shape;
     return this;
@@ -109,7 +109,7 @@ class LibsqlStatements implements SqliteStatement {
 }
 
 /** Converts a row: libsql returns bytes that are not a Buffer, and an additional column about the query. */
-function objectOf(row: unknown): unknown {
+function normalizeRow(row: unknown): unknown {
   const { _metadata, ...columns } = row as Record<string, unknown>;
   return Object.fromEntries(Object.entries(columns).map(([name, value]) => [name, value instanceof ArrayBuffer ? Buffer.from(value) : value]));
 }

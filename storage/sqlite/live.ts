@@ -1,11 +1,11 @@
 import { StoredEntry } from "../entry.js";
-import { firstSegments, prefixEnd } from "../keys.js";
-import { UnreadKeys } from "../unreadkeys.js";
+import { resourcePrefix, prefixEnd } from "../keys.js";
+import { LazyKeyRange } from "../unreadkeys.js";
 import type { Database, SqliteStatement } from "./driver.js";
-import { FiledEntries, type RowReader } from "./filed.js";
+import { DiskEntries, type RowReader } from "./filed.js";
 
 /** The number of keys that are read as one row: returning a row takes SQLite's drivers much longer than reading it. */
-const TOGETHER = 4096;
+const KEYS_PER_QUERY = 4096;
 /** Fetched values stay in the heap, and share no parts when they are parsed. Without a limit, a start could need more memory than the process before it. */
 const MAX_FETCHED_BYTES = 8 * 1024 * 1024;
 /** Greater than every key, because SQLite sorts blobs after text. */
@@ -20,16 +20,16 @@ export interface LiveOptions {
 
 interface LiveState {
   /** Sorted by key. */
-  readonly entries: (StoredEntry | UnreadKeys)[];
+  readonly entries: (StoredEntry | LazyKeyRange)[];
   /** What stays in the file. It grows when unread keys are read. */
-  readonly filed: readonly FiledEntries[];
+  readonly filed: readonly DiskEntries[];
 }
 
 /** All live entries. The index of keys is enough to find them, so a start reads nothing of the history, which can be several times larger. */
-export function readLive(db: Database, reader: RowReader, { seldomRead, readAtOnce = 20_000 }: LiveOptions): LiveState {
-  const keys = new LiveKeys(db, reader, seldomRead);
+export function readLiveEntries(db: Database, reader: RowReader, { seldomRead, readAtOnce = 20_000 }: LiveOptions): LiveState {
+  const keys = new LiveKeyReader(db, reader, seldomRead);
   let entries: LiveState["entries"];
-  if (seldomRead === undefined || firstSegments(seldomRead) === undefined) entries = keys.read("", BEYOND_ALL_KEYS);
+  if (seldomRead === undefined || resourcePrefix(seldomRead) === undefined) entries = keys.read("", BEYOND_ALL_KEYS);
   else {
     const before: LiveState["entries"] = keys.read("", seldomRead);
     const { unread, last } = keys.count(seldomRead);
@@ -45,7 +45,7 @@ function fetchAll(entries: readonly StoredEntry[]): boolean {
   let bytes = 0;
   for (const entry of entries) {
     if (bytes > MAX_FETCHED_BYTES) return false;
-    entry.fetch();
+    entry.loadFromDisk();
     bytes += entry.size;
   }
   return true;
@@ -53,12 +53,12 @@ function fetchAll(entries: readonly StoredEntry[]): boolean {
 
 /** With a single max(), SQLite takes the other columns from the row with the maximum. */
 const newestRows = (upTo: "<" | "<="): string =>
-  `SELECT key, max(revision) AS revision, deleted FROM log WHERE key > ? AND key ${upTo} ? GROUP BY key ORDER BY key LIMIT ${TOGETHER}`;
+  `SELECT key, max(revision) AS revision, deleted FROM log WHERE key > ? AND key ${upTo} ? GROUP BY key ORDER BY key LIMIT ${KEYS_PER_QUERY}`;
 
-class LiveKeys {
+class LiveKeyReader {
   /** Where the values of entries are: of those that are seldom read, and of the others. */
-  readonly filed: FiledEntries[] = [];
-  readonly often: FiledEntries[] = [];
+  readonly filed: DiskEntries[] = [];
+  readonly often: DiskEntries[] = [];
   readonly #following: SqliteStatement;
 
   constructor(
@@ -77,7 +77,7 @@ class LiveKeys {
     const entries: StoredEntry[] = [];
     for (let after: string | undefined = first; after !== undefined && after !== last; ) {
       const [keys, revisions] = (this.#following.get(after, last) as string[]).map((column) => JSON.parse(column)) as [string[], number[]];
-      const packs = { seldom: new FiledEntries(this.reader), often: new FiledEntries(this.reader) };
+      const packs = { seldom: new DiskEntries(this.reader), often: new DiskEntries(this.reader) };
       this.filed.push(packs.seldom);
       this.often.push(packs.often);
       for (let i = 0; i < keys.length; i++) {
@@ -86,22 +86,22 @@ class LiveKeys {
         const pack = seldomRead ? packs.seldom : packs.often;
         entries.push(new StoredEntry(keys[i], revisions[i], 0, { pack, place: pack.add(revisions[i]), seldomRead }));
       }
-      after = keys[TOGETHER - 1];
+      after = keys[KEYS_PER_QUERY - 1];
     }
     return entries;
   }
 
   /** Counts the keys below a prefix. `last`: the greatest of them, also if it was deleted. */
-  count(prefix: string): { readonly unread: readonly UnreadKeys[]; readonly last: string } {
+  count(prefix: string): { readonly unread: readonly LazyKeyRange[]; readonly last: string } {
     const counting = this.db.prepare(`SELECT json_quote(max(key)), sum(deleted = 0) FROM (${newestRows("<")})`).raw();
-    const unread: UnreadKeys[] = [];
+    const unread: LazyKeyRange[] = [];
     for (let after = prefix; ; ) {
       const [quoted, live] = counting.get(after, prefixEnd(prefix)) as [string, number];
       // as JSON, because some drivers cut a text off at a zero byte
       const last = JSON.parse(quoted) as string | null;
       if (last === null) return { unread, last: after };
       const first = after;
-      if (live > 0) unread.push(new UnreadKeys(live, last, () => this.read(first, last)));
+      if (live > 0) unread.push(new LazyKeyRange(live, last, () => this.read(first, last)));
       after = last;
     }
   }

@@ -1,15 +1,15 @@
-import { sizeOf, StoredEntry } from "../entry.js";
+import { entrySize, StoredEntry } from "../entry.js";
 import { ChangeEvent } from "../event.js";
 import { compareKeys, prefixEnd } from "../keys.js";
-import type { Live, RevisionLog, LogState } from "../revisionlog.js";
+import type { LiveView, RevisionLog, LogState } from "../revisionlog.js";
 import { MemoryLog } from "../memory/log.js";
 import { type KeyValue, FIRST_REVISION, type StoreEvent } from "../store.js";
 import type { Database, SqliteStatement } from "./driver.js";
-import { type FiledEntries, type FiledRow, RowReader } from "./filed.js";
-import { BEYOND_ALL_KEYS, type LiveOptions, readLive } from "./live.js";
-import { type OpenDatabase, translate } from "./open.js";
+import { type DiskEntries, type DiskRow, RowReader } from "./filed.js";
+import { BEYOND_ALL_KEYS, type LiveOptions, readLiveEntries } from "./live.js";
+import { type OpenDatabase, toStorageError } from "./open.js";
 import type { FileReserve } from "./reserve.js";
-import { shrink } from "./space.js";
+import { incrementalVacuum } from "./space.js";
 import type { Wal } from "./wal.js";
 
 type EventRow = [revision: number, key: string, created: number, previous: number, deleted: number, value: Buffer, previousValue: Buffer | null];
@@ -19,7 +19,7 @@ const SWEEP_REVISIONS = 256;
 /** A store counts as busy if this much is written during one compaction. */
 const BUSY_BYTES = 16 * 1024 * 1024;
 /** The most rows in one statement. A call takes SQLite's drivers as long as several rows. */
-const INSERTED_TOGETHER = 16;
+const ROWS_PER_INSERT = 16;
 
 /** The append-only log in an SQLite database; schema.ts describes the tables. */
 export class SqliteLog implements RevisionLog {
@@ -40,7 +40,7 @@ export class SqliteLog implements RevisionLog {
   #compacted: number;
   /** The bytes that were written since the last compaction began. */
   #appended = 0;
-  #filed: readonly FiledEntries[] = [];
+  #filed: readonly DiskEntries[] = [];
   /** The number of keys after the last page that was listed: the next page need not count them again. */
   #rest: { readonly page: string; readonly keys: number } | undefined;
   readonly #live: LiveOptions;
@@ -82,25 +82,25 @@ export class SqliteLog implements RevisionLog {
   }
 
   load(): LogState {
-    const { entries, filed } = readLive(this.#db, this.#reader, this.#live);
+    const { entries, filed } = readLiveEntries(this.#db, this.#reader, this.#live);
     this.#filed = filed;
     return { revision: this.#newest(), entries };
   }
 
   append(events: readonly StoreEvent[]): void {
-    this.#wal?.ready();
+    this.#wal?.beforeWrite();
     this.#atomically(() => {
-      for (let i = 0; i < events.length; i += INSERTED_TOGETHER) this.#insert(events.slice(i, i + INSERTED_TOGETHER));
-    }, events.length <= INSERTED_TOGETHER);
-    const bytes = events.reduce((sum, { entry }) => sum + sizeOf(entry), 0);
+      for (let i = 0; i < events.length; i += ROWS_PER_INSERT) this.#insert(events.slice(i, i + ROWS_PER_INSERT));
+    }, events.length <= ROWS_PER_INSERT);
+    const bytes = events.reduce((sum, { entry }) => sum + entrySize(entry), 0);
     this.#appended += bytes;
-    this.#wal?.written(events.length, bytes);
+    this.#wal?.afterWrite(events.length, bytes);
   }
 
   #insert(events: readonly StoreEvent[]): void {
     const values: unknown[] = [];
     for (const { entry, previous, type } of events) {
-      if (previous instanceof StoredEntry) previous.fetch();
+      if (previous instanceof StoredEntry) previous.loadFromDisk();
       values.push(entry.revision, entry.key, entry.created, previous?.revision ?? 0, type === "delete" ? 1 : 0, entry.content ?? entry.bytes);
     }
     // OR ROLLBACK: SQLite then keeps no journal to undo the statement alone
@@ -110,13 +110,13 @@ export class SqliteLog implements RevisionLog {
     this.#inserts[events.length].run(...values);
   }
 
-  listAt(prefix: string, at: number, from: string | undefined, limit: number | undefined, live: Live) {
+  listAt(prefix: string, at: number, from: string | undefined, limit: number | undefined, live: LiveView) {
     const start = from !== undefined && compareKeys(from, prefix) > 0 ? from : prefix;
     const range = [start, prefixEnd(prefix) ?? BEYOND_ALL_KEYS, at];
     const rows = this.#stateAt.all(...range, limit !== undefined && Number.isFinite(limit) ? limit : -1) as [revision: number, key: string][];
     const entries = rows.map(([revision, key]): KeyValue => {
       const now = live.get(key);
-      return now?.revision === revision ? now : { key, revision, ...(this.#reader.read([revision], 0) as FiledRow), memo: undefined };
+      return now?.revision === revision ? now : { key, revision, ...(this.#reader.read([revision], 0) as DiskRow), memo: undefined };
     });
     if (rows.length !== limit) return { entries, remaining: 0 };
     const pageAt = (first: string): string => JSON.stringify([at, prefix, first]);
@@ -125,7 +125,7 @@ export class SqliteLog implements RevisionLog {
     return { entries, remaining };
   }
 
-  events(prefix: string, after: number, upTo: number, limit: number, live: Live): StoreEvent[] {
+  events(prefix: string, after: number, upTo: number, limit: number, live: LiveView): StoreEvent[] {
     const rows = this.#history.all(after, upTo, prefix, prefixEnd(prefix) ?? BEYOND_ALL_KEYS, limit) as EventRow[];
     return rows.map(([revision, key, created, previous, deleted, bytes, previousBytes]) => {
       const now = live.get(key);
@@ -137,11 +137,11 @@ export class SqliteLog implements RevisionLog {
   }
 
   compact(revision: number): void {
-    this.#wal?.ready();
+    this.#wal?.beforeWrite();
     this.#setMeta.run(revision, "compacted");
     this.#compacted = revision;
     this.#appended = 0;
-    this.#wal?.foldSoon();
+    this.#wal?.scheduleCheckpoint();
     // repeated from time to time, beginning soon after the start of a cluster
     void this.reserve?.fill();
   }
@@ -150,16 +150,16 @@ export class SqliteLog implements RevisionLog {
     const compacted = this.#compacted;
     const swept = this.#meta("swept");
     // a busy store needs its free pages again at once, and moving pages would only slow it down
-    if (swept >= compacted) return this.#appended > BUSY_BYTES || !shrink(this.#db, this.#wal);
+    if (swept >= compacted) return this.#appended > BUSY_BYTES || !incrementalVacuum(this.#db, this.#wal);
     const next = Math.min(compacted, swept + SWEEP_REVISIONS);
-    this.#wal?.ready();
+    this.#wal?.beforeWrite();
     this.#atomically(() => {
       // The rows in this range name the earlier rows that they replaced, which can now be removed.
       this.#sweepReplaced.run(swept, next);
       this.#sweepDeleted.run(swept, next);
       this.#setMeta.run(next, "swept");
     });
-    this.#wal?.written(next - swept, 0);
+    this.#wal?.afterWrite(next - swept, 0);
     return false;
   }
 
@@ -175,7 +175,7 @@ export class SqliteLog implements RevisionLog {
     try {
       this.#db.prepare("VACUUM INTO ?").run(file);
     } catch (error) {
-      throw translate(file, error);
+      throw toStorageError(file, error);
     }
   }
 

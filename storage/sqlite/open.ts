@@ -1,15 +1,15 @@
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { StorageError } from "../errors.js";
-import { lookAtCopy } from "./copied.js";
-import { codeOf, type Database, type SqliteDriver, driver } from "./driver.js";
-import { checkVersion, holdFile, identity, inspectFile, locked, notOurs, unwritable } from "./file.js";
+import { checkCopiedFile } from "./copied.js";
+import { sqliteErrorCode, type Database, type SqliteDriver, driver } from "./driver.js";
+import { checkVersion, markFileOpen, fileIdentity, inspectFile, lockedError, foreignFileError, unwritableError } from "./file.js";
 import { readAhead } from "./readahead.js";
 import { FileReserve } from "./reserve.js";
 import { APPLICATION_ID, type SqliteSchema } from "./schema.js";
 import { firstSeal, writeSeal } from "./seal.js";
-import { prepareToShrink, rewriteIfHollow } from "./space.js";
-import { lookBeside } from "./strange.js";
+import { enableIncrementalVacuum, vacuumIfMostlyFree } from "./space.js";
+import { inspectWal } from "./strange.js";
 import { Wal } from "./wal.js";
 
 /** An open database that is locked for this process until `close`. */
@@ -47,7 +47,7 @@ export function openDatabase(name: string, schema: SqliteSchema, options: OpenOp
   const { open } = options.sqlite ?? driver();
   if (name === ":memory:") {
     const db = open(name);
-    prepare(db, name, schema);
+    initializeSchema(db, name, schema);
     return { db, close: () => db.close() };
   }
   const file = resolve(name);
@@ -65,8 +65,8 @@ export function openDatabase(name: string, schema: SqliteSchema, options: OpenOp
 }
 
 function openFile(file: string, schema: SqliteSchema, open: SqliteDriver["open"], { fsync = false, readAheadFrom, onNotice }: OpenOptions): OpenDatabase {
-  const beside = lookBeside(file);
-  const id = identity(file);
+  const beside = inspectWal(file);
+  const id = fileIdentity(file);
   // SQLite would wait for the disk nine times to make an empty file, where no data can be lost. The first checkpoint comes within seconds and waits for
   // everything.
   const isHurried = !fsync && statSync(file).size === 0;
@@ -75,7 +75,7 @@ function openFile(file: string, schema: SqliteSchema, open: SqliteDriver["open"]
     db = open(file);
     // Before the first access, so that the lock is kept between transactions, and the WAL needs no shared memory file.
     db.pragma("locking_mode = EXCLUSIVE");
-    prepare(db, file, schema, isHurried ? "OFF" : "NORMAL");
+    initializeSchema(db, file, schema, isHurried ? "OFF" : "NORMAL");
     // A commit is written to the WAL with write(2), so it survives the end of the process at once. A power cut can lose what the system has not put on the disk
     // yet, but never damages the file. fsync is called only at checkpoints, or with every commit if the option is set.
     db.pragma("journal_mode = WAL");
@@ -85,11 +85,11 @@ function openFile(file: string, schema: SqliteSchema, open: SqliteDriver["open"]
       // macOS: fsync alone leaves the data in the disk's own cache
       db.pragma("fullfsync = ON");
     }
-    if (identity(file) !== id) throw locked(file);
-    const notices = lookAtCopy(db, file, beside);
-    rewriteIfHollow(db);
+    if (fileIdentity(file) !== id) throw lockedError(file);
+    const notices = checkCopiedFile(db, file, beside);
+    vacuumIfMostlyFree(db);
     const stopReading = readAhead(file, readAheadFrom);
-    const release = holdFile(file);
+    const release = markFileOpen(file);
     const opened = db;
     const wal = new Wal(db, { file, fsync, begunWith: beside.seal?.id });
     for (const notice of notices) onNotice?.(notice);
@@ -106,7 +106,7 @@ function openFile(file: string, schema: SqliteSchema, open: SqliteDriver["open"]
     };
   } catch (error) {
     db?.close();
-    throw translate(file, error);
+    throw toStorageError(file, error);
   }
 }
 
@@ -114,11 +114,11 @@ function openFile(file: string, schema: SqliteSchema, open: SqliteDriver["open"]
  * Creates or migrates the tables while the file is locked, completely or not at all. The version is read again, because another process may have been writing
  * when the header was checked.
  */
-function prepare(db: Database, file: string, schema: SqliteSchema, synchronous: "OFF" | "NORMAL" = "NORMAL"): void {
+function initializeSchema(db: Database, file: string, schema: SqliteSchema, synchronous: "OFF" | "NORMAL" = "NORMAL"): void {
   db.pragma(`synchronous = ${synchronous}`);
   db.pragma(`cache_size = -${CACHE_KIB}`);
   db.pragma(`page_size = ${PAGE_BYTES}`);
-  prepareToShrink(db);
+  enableIncrementalVacuum(db);
   db.exec("BEGIN EXCLUSIVE");
   const empty = db.prepare("SELECT count(*) FROM sqlite_schema").pluck().get() === 0;
   const id = db.pragma("application_id", { simple: true });
@@ -126,11 +126,11 @@ function prepare(db: Database, file: string, schema: SqliteSchema, synchronous: 
   if (empty && id === 0 && version === 0) {
     schema.create(db);
     writeSeal(db, firstSeal());
-    stamp(db, schema.version);
+    writeSchemaVersion(db, schema.version);
     db.exec("COMMIT");
     return;
   }
-  if (id !== APPLICATION_ID) throw notOurs(file);
+  if (id !== APPLICATION_ID) throw foreignFileError(file);
   checkVersion(file, version, schema);
   db.exec("COMMIT");
   if (version < schema.version) migrate(db, version, schema);
@@ -141,25 +141,25 @@ function migrate(db: Database, from: number, schema: SqliteSchema): void {
   db.pragma("journal_mode = DELETE");
   db.exec("BEGIN EXCLUSIVE");
   for (const step of schema.migrations) if (step.to > from) step.up(db);
-  stamp(db, schema.version);
+  writeSchemaVersion(db, schema.version);
   db.exec("COMMIT");
 }
 
-function stamp(db: Database, version: number): void {
+function writeSchemaVersion(db: Database, version: number): void {
   db.pragma(`application_id = ${APPLICATION_ID}`);
   db.pragma(`user_version = ${version}`);
 }
 
 /** Converts an error of SQLite to a StorageError for the file; other errors are returned unchanged. */
-export function translate(file: string, error: unknown): unknown {
-  const code = codeOf(error);
+export function toStorageError(file: string, error: unknown): unknown {
+  const code = sqliteErrorCode(error);
   if (code === undefined) return error;
-  if (code.startsWith("SQLITE_BUSY") || code.startsWith("SQLITE_LOCKED")) return locked(file, error);
-  if (code === "SQLITE_NOTADB") return notOurs(file, error);
+  if (code.startsWith("SQLITE_BUSY") || code.startsWith("SQLITE_LOCKED")) return lockedError(file, error);
+  if (code === "SQLITE_NOTADB") return foreignFileError(file, error);
   // SQLITE_ERROR: the header is valid, but a table is missing.
   if (code.startsWith("SQLITE_CORRUPT") || code === "SQLITE_ERROR")
     return new StorageError("corrupt", `${file} is damaged: ${(error as Error).message}. Put a copy of it back, or begin anew with another folder`, error);
-  if (/^SQLITE_(CANTOPEN|READONLY|PERM|AUTH|FULL|IOERR)/.test(code)) return unwritable(file, error);
+  if (/^SQLITE_(CANTOPEN|READONLY|PERM|AUTH|FULL|IOERR)/.test(code)) return unwritableError(file, error);
   return error;
 }
 

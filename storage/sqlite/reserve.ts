@@ -1,18 +1,18 @@
 import { closeSync, openSync, rmSync, statfsSync, statSync, writeFile } from "node:fs";
 import path from "node:path";
 import { promisify } from "node:util";
-import type { Reserve } from "../reserve.js";
-import { codeOf } from "./driver.js";
+import type { DiskReserve } from "../reserve.js";
+import { sqliteErrorCode } from "./driver.js";
 import type { Wal } from "./wal.js";
 
 const RESERVE_BYTES = 4 * 1024 * 1024;
 /** With this much free space the disk no longer counts as full. */
-const PLENTY_BYTES = 4 * RESERVE_BYTES;
+const MIN_FREE_BYTES = 4 * RESERVE_BYTES;
 
 const write = promisify(writeFile);
 
 /** Reserves space with a file of zeros next to the database. */
-export class FileReserve implements Reserve {
+export class FileReserve implements DiskReserve {
   readonly #file: string;
 
   constructor(
@@ -35,7 +35,7 @@ export class FileReserve implements Reserve {
   }
 
   isFull(error: unknown): boolean {
-    return codeOf(error)?.startsWith("SQLITE_FULL") ?? false;
+    return sqliteErrorCode(error)?.startsWith("SQLITE_FULL") ?? false;
   }
 
   spend(): boolean {
@@ -55,7 +55,7 @@ export class FileReserve implements Reserve {
   #isPlenty(): boolean {
     try {
       const { bavail, bsize } = statfsSync(path.dirname(this.#file));
-      return bavail * bsize >= PLENTY_BYTES;
+      return bavail * bsize >= MIN_FREE_BYTES;
     } catch {
       // the file system does not tell its free space, so a write will show it
       return true;

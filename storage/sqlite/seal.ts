@@ -18,7 +18,7 @@ export interface Seal {
 }
 
 /** All seals have the same length, so that a new one replaces the old one in place. */
-const textOf = ({ id, before, schema, isWhole, made }: Seal): string =>
+const formatSeal = ({ id, before, schema, isWhole, made }: Seal): string =>
   `mockube ${id} ${before} ${schema.toString(16).padStart(8, "0")} ${isWhole ? "whole" : "begun"} ${String(made).padStart(15, "0")}`;
 
 const TEXT = /^mockube ([0-9a-f]{16}) ([0-9a-f]{16}) ([0-9a-f]{8}) (whole|begun) (\d{15})$/;
@@ -26,7 +26,7 @@ const TEXT_BYTES = 72;
 /** The length and number of the row, and the type of its only column. */
 const ROW_HEAD_BYTES = 5;
 
-function sealOf(text: string): Seal | undefined {
+function parseSeal(text: string): Seal | undefined {
   const match = TEXT.exec(text);
   return match ? { id: match[1], before: match[2], schema: Number.parseInt(match[3], 16), isWhole: match[4] === "whole", made: Number(match[5]) } : undefined;
 }
@@ -35,32 +35,32 @@ function sealOf(text: string): Seal | undefined {
 const LEAF = 0x0d;
 
 /** The seal on a page in SQLite's file format; undefined for all other pages. */
-export function sealOn(page: Buffer): Seal | undefined {
+export function parseSealPage(page: Buffer): Seal | undefined {
   if (page.length < 512 || page[0] !== LEAF || page.readUInt16BE(3) !== 1) return undefined;
   const text = page.readUInt16BE(8) + ROW_HEAD_BYTES;
-  return sealOf(page.toString("latin1", text, text + TEXT_BYTES));
+  return parseSeal(page.toString("latin1", text, text + TEXT_BYTES));
 }
 
 /** Whether a WAL belongs to a file with this schema version. The process may have ended between any two steps of Wal.fold. */
 export const matchesWal = (wal: Seal, file: Seal | undefined, schema: number): boolean =>
   file !== undefined && wal.schema === schema && (file.id === wal.id || file.before === wal.id || file.id === wal.before);
 
-export const newId = (): string => randomBytes(8).toString("hex");
+export const newSealId = (): string => randomBytes(8).toString("hex");
 
 /** The seal of a new file. */
 export function firstSeal(): Omit<Seal, "schema" | "made"> {
-  const id = newId();
+  const id = newSealId();
   return { id, before: id, isWhole: true };
 }
 
 const hasTable = (db: Database): boolean => db.prepare("SELECT count(*) FROM sqlite_schema WHERE name = 'seal'").pluck().get() === 1;
 
 export const readSeal = (db: Database): Seal | undefined =>
-  hasTable(db) ? sealOf((db.prepare("SELECT text FROM seal").pluck().get() as string | undefined) ?? "") : undefined;
+  hasTable(db) ? parseSeal((db.prepare("SELECT text FROM seal").pluck().get() as string | undefined) ?? "") : undefined;
 
 export function writeSeal(db: Database, seal: Omit<Seal, "schema" | "made">): void {
   // files of earlier versions have no seal, and those versions ignore it
   if (!hasTable(db)) db.exec("CREATE TABLE seal (text TEXT NOT NULL) STRICT");
-  const text = textOf({ ...seal, schema: db.pragma("schema_version", { simple: true }) as number, made: Date.now() });
+  const text = formatSeal({ ...seal, schema: db.pragma("schema_version", { simple: true }) as number, made: Date.now() });
   db.prepare("INSERT INTO seal (rowid, text) VALUES (1, ?) ON CONFLICT (rowid) DO UPDATE SET text = excluded.text").run(text);
 }

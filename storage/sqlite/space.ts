@@ -10,36 +10,36 @@ const REWRITABLE_PAGES = 8192;
 /** SQLite's number for incremental auto_vacuum, with which the last pages can be moved to free places on demand. */
 const INCREMENTAL = 2;
 
-const count = (db: Database, what: "page_count" | "freelist_count" | "auto_vacuum"): number => db.pragma(what, { simple: true }) as number;
+const readPragma = (db: Database, what: "page_count" | "freelist_count" | "auto_vacuum"): number => db.pragma(what, { simple: true }) as number;
 
 /** Allows an empty file to shrink from now on. Another file must be rewritten first. */
-export function prepareToShrink(db: Database): void {
+export function enableIncrementalVacuum(db: Database): void {
   // SQLite writes to the file for this, even if the value stays the same
-  if (count(db, "auto_vacuum") !== INCREMENTAL) db.pragma(`auto_vacuum = ${INCREMENTAL}`);
+  if (readPragma(db, "auto_vacuum") !== INCREMENTAL) db.pragma(`auto_vacuum = ${INCREMENTAL}`);
 }
 
 /** Gives some of the free pages back to the disk. Returns whether there are more. */
-export function shrink(db: Database, wal?: Wal): boolean {
-  const free = count(db, "freelist_count");
+export function incrementalVacuum(db: Database, wal?: Wal): boolean {
+  const free = readPragma(db, "freelist_count");
   if (free <= KEPT_PAGES) return false;
-  wal?.ready();
+  wal?.beforeWrite();
   db.pragma(`incremental_vacuum(${STEP_PAGES})`);
-  wal?.written(STEP_PAGES, 0);
-  const left = count(db, "freelist_count");
+  wal?.afterWrite(STEP_PAGES, 0);
+  const left = readPragma(db, "freelist_count");
   if (left === free) return false;
   if (left > KEPT_PAGES) return true;
   // until then only the WAL has the new length of the file
-  wal?.fold();
+  wal?.checkpointNow();
   return false;
 }
 
 /**
  * Called after prepareToShrink: rewrites a file of an earlier version that cannot shrink and is mostly free. If that fails, the file stays as it is, and works.
  */
-export function rewriteIfHollow(db: Database): void {
-  if (count(db, "auto_vacuum") === INCREMENTAL) return;
-  const free = count(db, "freelist_count");
-  const used = count(db, "page_count") - free;
+export function vacuumIfMostlyFree(db: Database): void {
+  if (readPragma(db, "auto_vacuum") === INCREMENTAL) return;
+  const free = readPragma(db, "freelist_count");
+  const used = readPragma(db, "page_count") - free;
   if (free <= Math.max(used, KEPT_PAGES) || used > REWRITABLE_PAGES) return;
   try {
     // VACUUM changes the schema version, which an existing WAL was begun with

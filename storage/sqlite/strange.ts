@@ -1,5 +1,5 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync, statSync } from "node:fs";
-import { matchesWal, type Seal, sealOn } from "./seal.js";
+import { matchesWal, type Seal, parseSealPage } from "./seal.js";
 
 /** Source: sqlite.org/fileformat2.html, 4.1. */
 const WAL_HEADER_BYTES = 32;
@@ -10,7 +10,7 @@ const SCHEMA_VERSION_AT = 40;
 /** The size of a WAL that contains only a seal. */
 export const sealedBytes = (pageSize: number): number => WAL_HEADER_BYTES + FRAME_HEADER_BYTES + pageSize;
 
-export interface Beside {
+export interface WalStatus {
   /** Whether there is a WAL that belongs to the file. It may be empty. */
   readonly isThere: boolean;
   /** Whether a version without seals wrote the WAL, so that its file is not known. */
@@ -21,7 +21,7 @@ export interface Beside {
   readonly aside?: string;
 }
 
-interface Beginning {
+interface WalHeader {
   readonly inode: bigint;
   readonly size: number;
   readonly page: number;
@@ -30,15 +30,15 @@ interface Beginning {
 }
 
 /** Checks the WAL of a file before SQLite reads it, and renames it if it belongs to another file. */
-export function lookBeside(file: string): Beside {
+export function inspectWal(file: string): WalStatus {
   const wal = `${file}-wal`;
-  const begins = beginningOf(wal);
+  const begins = readWalHeader(wal);
   if (!begins) return { isThere: false, isUnsealed: false };
   const { seal, inode, size } = begins;
   if (!seal) return { isThere: true, isUnsealed: size > 0 };
   // checked twice, because another process may be writing to both files: this one does not have the lock yet
-  if (!isStrange(file, begins) || !isStrange(file, begins)) return { isThere: true, isUnsealed: false, seal };
-  const aside = freeName(`${wal}-old`);
+  if (!isForeignWal(file, begins) || !isForeignWal(file, begins)) return { isThere: true, isUnsealed: false, seal };
+  const aside = unusedFileName(`${wal}-old`);
   renameSync(wal, aside);
   if (statSync(aside, { bigint: true }).ino === inode) return { isThere: false, isUnsealed: false, aside };
   // another process has just replaced the WAL by its own
@@ -47,31 +47,31 @@ export function lookBeside(file: string): Beside {
 }
 
 /** Whether the WAL belongs to another file. While another process writes, the result only counts if the WAL is the same before and after. */
-function isStrange(file: string, { seal, ...begins }: Beginning): boolean {
-  return seal !== undefined && !matchesWal(seal, ...sealIn(file, begins)) && beginningOf(`${file}-wal`)?.seal?.id === seal.id;
+function isForeignWal(file: string, { seal, ...begins }: WalHeader): boolean {
+  return seal !== undefined && !matchesWal(seal, ...readFileSeal(file, begins)) && readWalHeader(`${file}-wal`)?.seal?.id === seal.id;
 }
 
-function beginningOf(wal: string): Beginning | undefined {
-  return reading(wal, (descriptor) => {
+function readWalHeader(wal: string): WalHeader | undefined {
+  return withOpenFile(wal, (descriptor) => {
     const { ino: inode, size } = fstatSync(descriptor, { bigint: true });
     const head = read(descriptor, 0, WAL_HEADER_BYTES + FRAME_HEADER_BYTES);
     if (head.length < WAL_HEADER_BYTES + FRAME_HEADER_BYTES) return { inode, size: Number(size), page: 0, pageSize: 0 };
     const pageSize = head.readUInt32BE(PAGE_SIZE_AT);
     const page = head.readUInt32BE(WAL_HEADER_BYTES);
-    return { inode, size: Number(size), page, pageSize, seal: sealOn(read(descriptor, head.length, Math.min(pageSize, 65536))) };
+    return { inode, size: Number(size), page, pageSize, seal: parseSealPage(read(descriptor, head.length, Math.min(pageSize, 65536))) };
   });
 }
 
 /** The seal in the file itself, on the same page as in the WAL, and its schema version. */
-function sealIn(file: string, { page, pageSize }: Beginning): [seal: Seal | undefined, schema: number] {
-  const found = reading(file, (descriptor): [Seal | undefined, number] => {
+function readFileSeal(file: string, { page, pageSize }: WalHeader): [seal: Seal | undefined, schema: number] {
+  const found = withOpenFile(file, (descriptor): [Seal | undefined, number] => {
     const version = read(descriptor, SCHEMA_VERSION_AT, 4);
-    return [sealOn(read(descriptor, (page - 1) * pageSize, pageSize)), version.length === 4 ? version.readUInt32BE() : 0];
+    return [parseSealPage(read(descriptor, (page - 1) * pageSize, pageSize)), version.length === 4 ? version.readUInt32BE() : 0];
   });
   return found ?? [undefined, 0];
 }
 
-function reading<T>(file: string, work: (descriptor: number) => T): T | undefined {
+function withOpenFile<T>(file: string, work: (descriptor: number) => T): T | undefined {
   let descriptor: number;
   try {
     descriptor = openSync(file, "r");
@@ -91,7 +91,7 @@ function read(descriptor: number, at: number, length: number): Buffer {
   return bytes.subarray(0, readSync(descriptor, bytes, 0, length, at));
 }
 
-function freeName(name: string): string {
+function unusedFileName(name: string): string {
   for (let i = 1; ; i++) {
     const one = i === 1 ? name : `${name}-${i}`;
     if (!existsSync(one)) return one;

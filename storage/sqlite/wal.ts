@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import type { Database } from "./driver.js";
-import { newId, readSeal, writeSeal } from "./seal.js";
+import { newSealId, readSeal, writeSeal } from "./seal.js";
 import { sealedBytes } from "./strange.js";
 
 /** The size at which the WAL is copied into the file: large enough that the fsync does not matter, small enough that a restart after a crash is quick. */
@@ -8,12 +8,12 @@ const WAL_BYTES = 16 * 1024 * 1024;
 /** Smaller on a full disk, so that the space of the WAL can be used again. */
 const WAL_BYTES_WHEN_FULL = 256 * 1024;
 /** The start of a cluster, which asks for this checkpoint, is over after this time. */
-const SOON_MS = 1000;
+const CHECKPOINT_DELAY_MS = 1000;
 // Saved when the module is loaded, because a test may replace the timers.
-const later = setTimeout;
+const realSetTimeout = setTimeout;
 
 /** Whether the WAL file keeps its size, which is faster than growing again. */
-type How = "RESTART" | "TRUNCATE";
+type CheckpointMode = "RESTART" | "TRUNCATE";
 
 interface WalOptions {
   readonly file: string;
@@ -48,26 +48,26 @@ export class Wal {
   }
 
   /** To be called before a write. A store that is only read keeps its seal. */
-  ready(): void {
+  beforeWrite(): void {
     if (!this.#isSealed) this.#fold("RESTART");
   }
 
   /** To be called after a successful write of this many rows. A failure here does not affect the write. */
-  written(rows: number, bytes: number): void {
+  afterWrite(rows: number, bytes: number): void {
     this.#bytes += bytes + (2 + rows / 2) * this.#pageSize;
     if (this.#bytes >= this.#limit) this.#tryToFold("RESTART");
   }
 
   /** Copies the whole WAL into the file, and truncates the WAL. Then a copy of the file alone is complete. */
-  fold(): void {
+  checkpointNow(): void {
     if (!this.#isSealed || this.#bytes > 0) this.#tryToFold("TRUNCATE");
   }
 
-  foldSoon(): void {
-    this.#timer ??= later(() => {
+  scheduleCheckpoint(): void {
+    this.#timer ??= realSetTimeout(() => {
       this.#timer = undefined;
-      this.fold();
-    }, SOON_MS).unref();
+      this.checkpointNow();
+    }, CHECKPOINT_DELAY_MS).unref();
   }
 
   /** To be called before the database is closed; closing copies the WAL into the file. */
@@ -82,7 +82,7 @@ export class Wal {
     }
   }
 
-  #tryToFold(how: How): void {
+  #tryToFold(how: CheckpointMode): void {
     try {
       this.#fold(how);
     } catch {
@@ -90,9 +90,9 @@ export class Wal {
     }
   }
 
-  #fold(how: How): void {
+  #fold(how: CheckpointMode): void {
     this.#isSealed = false;
-    const id = newId();
+    const id = newSealId();
     const old = readSeal(this.db)?.id ?? id;
     writeSeal(this.db, { id, before: this.#begunWith ?? old, isWhole: false });
     this.#begunWith ??= id;
@@ -105,7 +105,7 @@ export class Wal {
   }
 
   /** Returns whether the whole WAL was copied into the file, so that it begins again. */
-  #checkpoint(how: How): boolean {
+  #checkpoint(how: CheckpointMode): boolean {
     // If the WAL has only a seal, SQLite need not wait for the disk. A power cut that loses the seal also loses only the writes of about the next half minute.
     const isQuick = !this.options.fsync && (statSync(`${this.options.file}-wal`, { throwIfNoEntry: false })?.size ?? 0) <= sealedBytes(this.#pageSize);
     try {

@@ -9,11 +9,11 @@ import { commandsFor } from "../../cli/commands.js";
 import { explain } from "../../cli/errors.js";
 import { readDescription } from "../../cli/load/description.js";
 import { warn } from "../../cli/print.js";
-import { clientAuthorities } from "../../cluster/clientca.js";
+import { createClientCaProvider } from "../../cluster/clientca.js";
 import { startCluster } from "../../cluster/index.js";
 import { readNodePools } from "../../cluster/nodepools.js";
 import { tokenSettings } from "../../cluster/serviceaccounts.js";
-import { makeCertificates } from "../../server/auth/ca.js";
+import { generateCertificates } from "../../server/auth/ca.js";
 
 let folder = "";
 let count = 0;
@@ -82,11 +82,11 @@ describe.each<[string, string, (file: string) => Promise<unknown>]>([
 });
 
 describe("PEM files in UTF-16, as PowerShell's > writes them", () => {
-  const { ca } = makeCertificates([], [], Date.now());
+  const { ca } = generateCertificates([], [], Date.now());
   const utf16 = (pem: string): Promise<string> => saved(Buffer.from(`\ufeff${pem.replaceAll("\n", "\r\n")}`, "utf16le"));
 
   it("--client-ca-file", async () => {
-    expect(clientAuthorities("", await utf16(ca.cert), () => {})().certificates).toHaveLength(1);
+    expect(createClientCaProvider("", await utf16(ca.cert), () => {})().certificates).toHaveLength(1);
   });
   it("--service-account-signing-key-file", async () => {
     await expect(tokenSettings({ serviceAccountSigningKeyFile: await utf16(ca.key) }, "")).resolves.toHaveProperty("keys");

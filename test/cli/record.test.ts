@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { makeCertificates } from "../../server/auth/ca.js";
+import { generateCertificates } from "../../server/auth/ca.js";
 import { run } from "./mockube.js";
 
 const verbs = ["create", "list"];
@@ -42,7 +42,7 @@ describe("mockube record", () => {
   const asked: string[] = [];
   beforeAll(async () => {
     folder = await mkdtemp(path.join(os.tmpdir(), "record-"));
-    const { ca, server: own } = await makeCertificates([], ["127.0.0.1"], Date.now());
+    const { ca, server: own } = await generateCertificates([], ["127.0.0.1"], Date.now());
     server = createServer(own, (request, response) => {
       asked.push(`${request.method} ${request.url} ${request.headers.authorization} as ${request.headers["impersonate-user"]}`);
       const answer = (ANSWERS[request.url ?? ""] ?? { code: 404, body: "404 page not found" }) as { code?: number; body?: unknown };

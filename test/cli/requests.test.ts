@@ -6,7 +6,7 @@ import { isWanted, formatRequest as coloured } from "../../cli/requests.js";
 import type { AuditEvent } from "../../cluster/index.js";
 import { requestRoutes } from "../../cluster/control/requests.js";
 import { KindCatalogue } from "../../kinds/catalogue.js";
-import { Audience } from "../../server/audit/index.js";
+import { AuditBroadcaster } from "../../server/audit/index.js";
 
 const shown = (event: AuditEvent): string =>
   stripVTControlCharacters(
@@ -77,7 +77,7 @@ describe("mockube requests", () => {
   });
 
   it("costs nothing once its reader has gone", async () => {
-    const audience = new Audience();
+    const audience = new AuditBroadcaster();
     const lines = requestRoutes(audience, () => 0, new KindCatalogue())["GET requests"]?.(
       new URLSearchParams(),
       Buffer.alloc(0),

@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { connect } from "../../cli/api.js";
-import { userKubeconfig } from "../../cluster/kubeconfig/index.js";
+import { renderUserKubeconfig } from "../../cluster/kubeconfig/index.js";
 import { authority, issue } from "../support/pki.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
@@ -93,7 +93,7 @@ describe("mockube user", () => {
       server: its.server,
       ca: Buffer.from(its["certificate-authority-data"] ?? "", "base64").toString(),
     }))[0];
-    writeFileSync(here("till"), userKubeconfig({ server, ca }, { name: "till", ...issue("CN=till O=guests", {}, others) }));
+    writeFileSync(here("till"), renderUserKubeconfig({ server, ca }, { name: "till", ...issue("CN=till O=guests", {}, others) }));
     expect(await whoIs(here("till"))).toBe("till: guests system:authenticated; default");
   });
 

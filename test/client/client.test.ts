@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createClient, createInformers } from "../../client/index.js";
-import { OldObjects } from "../../client/oldobjects.js";
+import { DeferredInitialSync } from "../../client/oldobjects.js";
 import { world } from "../pipeline/world.js";
 import { describeClient, MAPS } from "./contract.js";
 
@@ -33,8 +33,8 @@ describe("informers in the same process", () => {
     const { services } = await world();
     const maps = createClient(services).resource(MAPS);
     await Promise.all(Array.from({ length: old }, (_, i) => maps.create("default", { metadata: { name: `old-${i}` } })));
-    const objects = new OldObjects(services.store);
-    objects.mark();
+    const objects = new DeferredInitialSync(services.store);
+    objects.markRevision();
     await maps.create("default", { metadata: { name: "new" } });
     const seen: string[] = [];
     const add = ({ metadata }: { metadata: { name?: string } }) => seen.push(`${metadata.name} ${objects.isOldWork()}`);
@@ -52,7 +52,7 @@ describe("informers in the same process", () => {
     informer.handle({ add, canWait: true })();
     expect(seen.splice(0)).toEqual(["new false", "new false"]);
     await maps.delete("default", "old-7");
-    expect([...objects.tellRest()].length).toBeGreaterThan(1);
+    expect([...objects.replayDeferred()].length).toBeGreaterThan(1);
     const old = Array.from({ length: 300 }, (_, i) => `old-${i} true`).toSpliced(7, 1);
     expect(seen.splice(0)).toEqual(["new false", ...old.sort()]);
     informer.handle({ add, canWait: true });

@@ -10,7 +10,7 @@ function clientOf(made: World, accepted: string[] = []) {
   const replica = replicaOf(made);
   const replicas: PipelineReplicas = {
     isLarge: () => true,
-    hasMuch: () => true,
+    isLargeObject: () => true,
     async write({ method, url, type, body, isWhole, user, userAgent }) {
       accepted.push(isWhole ? "all" : "metadata");
       const headers = { "content-type": type, "user-agent": userAgent };

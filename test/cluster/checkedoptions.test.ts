@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { checkedOptions, checkOptionsOf } from "../../cluster/checkedoptions.js";
+import { validateClusterOptions, validateOptionsStrictly } from "../../cluster/checkedoptions.js";
 import { type ClusterOptions, manualClock, startCluster } from "../../cluster/index.js";
 
 const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
@@ -16,7 +16,7 @@ describe("options of startCluster", () => {
     [{ seed: "mine" }, 'seed is a number, not "mine"'],
     [{ admission: { enable: ["AlwaysPullImages"] } }, "admission.enable: mockube has no plugin AlwaysPullImages, so it does nothing"],
   ])("%j gets a warning: programs of released versions run with it", (options, text) => {
-    checkedOptions(options);
+    validateClusterOptions(options);
     expect(told()).toEqual([expect.stringContaining(text)]);
   });
   it.each<[object, string]>([
@@ -67,9 +67,9 @@ describe("options of startCluster", () => {
       dns: { extra: { verified: 0 } },
       controllers: ["gc"],
     };
-    expect(checkedOptions({ seed: 1, requests: false })).toEqual({ seed: 1, requests: false });
-    checkedOptions(good as unknown as ClusterOptions);
-    checkOptionsOf("clusterPerTest", good);
+    expect(validateClusterOptions({ seed: 1, requests: false })).toEqual({ seed: 1, requests: false });
+    validateClusterOptions(good as unknown as ClusterOptions);
+    validateOptionsStrictly("clusterPerTest", good);
     expect(told()).toEqual([]);
   });
   it("what meant nothing still does", async () => {
@@ -80,7 +80,7 @@ describe("options of startCluster", () => {
     expect(told()).toHaveLength(4);
   });
   it("newer calls take no wrong ones", () => {
-    expect(() => checkOptionsOf("clusterPerTest", { clock: "skiping" })).toThrow('clock is "real", "manual", "skipping" or a clock, not "skiping"');
-    expect(() => checkOptionsOf("startClusterInThread", { log: console }, ["log"])).toThrow(/^startClusterInThread has no option "log"/);
+    expect(() => validateOptionsStrictly("clusterPerTest", { clock: "skiping" })).toThrow('clock is "real", "manual", "skipping" or a clock, not "skiping"');
+    expect(() => validateOptionsStrictly("startClusterInThread", { log: console }, ["log"])).toThrow(/^startClusterInThread has no option "log"/);
   });
 });

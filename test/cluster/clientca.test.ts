@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { clientAuthorities } from "../../cluster/clientca.js";
+import { createClientCaProvider } from "../../cluster/clientca.js";
 import { authority } from "../support/pki.js";
 
 const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-clientca-"));
@@ -15,7 +15,7 @@ describe("authorities of client certificates", () => {
     let now = 0;
     const errors: string[] = [];
     writeFileSync(file, one);
-    const authorities = clientAuthorities(
+    const authorities = createClientCaProvider(
       own,
       file,
       ({ message }) => errors.push(message),
@@ -46,10 +46,10 @@ describe("authorities of client certificates", () => {
     ["a certificate that is cut off", one.replace(/\n.*\n-----END/, "\n-----END"), "has no authorities for client certificates"],
   ])("a cluster does not start with %s in the file", (_, text, message) => {
     writeFileSync(file, text);
-    expect(() => clientAuthorities(own, file, () => {})).toThrow(message);
+    expect(() => createClientCaProvider(own, file, () => {})).toThrow(message);
   });
 
   it("a cluster does not start without the file", () => {
-    expect(() => clientAuthorities(own, path.join(folder, "missing"), () => {})).toThrow("no such file");
+    expect(() => createClientCaProvider(own, path.join(folder, "missing"), () => {})).toThrow("no such file");
   });
 });

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { chosenControllers } from "../../cluster/controllernames.js";
-import { controllersOf } from "../../cluster/controllers.js";
+import { createControllerFilter } from "../../cluster/controllernames.js";
+import { createControllers } from "../../cluster/controllers.js";
 import { KindCatalogue } from "../../kinds/catalogue.js";
 
 const kubelet = { name: "kubelet", start: () => ({ stop() {} }) };
-const parts = controllersOf({
+const parts = createControllers({
   kinds: new KindCatalogue(),
   caCert: "",
   sign: async () => "",
@@ -16,7 +16,7 @@ const parts = controllersOf({
 }).map(({ name }) => name);
 
 describe("names of controllers", () => {
-  it("all are everything that runs", () => expect(parts.filter((name) => !chosenControllers(["all"])(name))).toEqual([]));
+  it("all are everything that runs", () => expect(parts.filter((name) => !createControllerFilter(["all"])(name))).toEqual([]));
   it.each([
     [["gc"], ["garbage-collector"]],
     [["-gc"], []],
@@ -32,7 +32,7 @@ describe("names of controllers", () => {
     ],
     [["pv-protection"], ["persistentvolume"]],
   ])("%j", (wanted, expected) => {
-    const runs = chosenControllers(wanted);
+    const runs = createControllerFilter(wanted);
     expect(parts.filter((name) => runs(name) && name !== "external-addresses")).toEqual(expected);
   });
 });

@@ -6,7 +6,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import * as credentials from "../../cluster/credentials.js";
 import { startCluster } from "../../cluster/index.js";
-import { hostOf, serverNames, urlHost } from "../../cluster/names.js";
+import { normalizeHost, serverNames, urlHost } from "../../cluster/names.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const DAY = 24 * 3600_000;
@@ -39,7 +39,7 @@ describe("the server's names", () => {
     ["0.0.0.0", ["mockube"], ["mockube", "box", "host.docker.internal", "host.containers.internal"], ["192.0.2.7", "2001:db8::7"]],
     ["::", [], ["box", "host.docker.internal", "host.containers.internal"], ["192.0.2.7", "2001:db8::7"]],
   ])("of one that listens at %s, with --san %j", (host, more, names, addresses) => {
-    expect(serverNames(hostOf(host), more, machine)).toEqual({ names: [...OWN, ...names], addresses: ["127.0.0.1", "::1", ...addresses] });
+    expect(serverNames(normalizeHost(host), more, machine)).toEqual({ names: [...OWN, ...names], addresses: ["127.0.0.1", "::1", ...addresses] });
   });
   it("include those of this machine, whatever it is called", () => {
     expect(serverNames("0.0.0.0").names).toContain("host.docker.internal");
@@ -51,9 +51,9 @@ describe("the server's names", () => {
     ["LOCALHOST", "localhost"],
     ["my_host.local", "my_host.local"],
     ["bücher.example", "xn--bcher-kva.example"],
-  ])("%s is written %s", (text, host) => expect(hostOf(text)).toBe(host));
+  ])("%s is written %s", (text, host) => expect(normalizeHost(text)).toBe(host));
   it.each(["", "http://localhost", "localhost:6443", "a b", "1.2.3.4.5", "-x", "a..b", "a/b", "[::1]:6443"])("%j is none", (text) =>
-    expect(() => hostOf(text)).toThrow(`"${text}" is neither an IP address nor the name of a host`),
+    expect(() => normalizeHost(text)).toThrow(`"${text}" is neither an IP address nor the name of a host`),
   );
   it.each([
     ["0.0.0.0", "127.0.0.1"],

@@ -1,6 +1,6 @@
 import { createSocket, type Socket } from "node:dgram";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { type DatagramFlow, listenForDatagrams } from "../../cluster/datagrams.js";
+import { type DatagramFlow, listenUdp } from "../../cluster/datagrams.js";
 import type { ListeningPort } from "../../cluster/sockets.js";
 
 interface Begun extends DatagramFlow {
@@ -23,7 +23,7 @@ beforeEach(async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   begun.length = 0;
   client = createSocket("udp4");
-  door = await listenForDatagrams("127.0.0.1", 0, (answer) => {
+  door = await listenUdp("127.0.0.1", 0, (answer) => {
     const flow: Begun = {
       number: begun.length,
       got: [],

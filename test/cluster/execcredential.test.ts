@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { execPlugin } from "../../cluster/execcredential.js";
-import { type KubeconfigCluster, configIn, type ExecConfig } from "../../cluster/kubeconfig/fields.js";
+import { type KubeconfigCluster, decodeKubeconfig, type ExecConfig } from "../../cluster/kubeconfig/fields.js";
 
 const API = "client.authentication.k8s.io/v1";
 let dir: string;
@@ -18,7 +18,7 @@ afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 const told = (): string[] => readFileSync(path.join(dir, "told"), "utf8").trim().split("\n");
 function parts(exec: object, cluster: object = {}): { exec: ExecConfig; cluster: KubeconfigCluster } {
-  const config = configIn({
+  const config = decodeKubeconfig({
     clusters: [{ name: "k", cluster: { server: "https://h:1", ...cluster } }],
     users: [{ name: "u", user: { exec: { command, apiVersion: API, interactiveMode: "Never", ...exec } } }],
   });

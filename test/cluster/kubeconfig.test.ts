@@ -4,8 +4,8 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import { readKubeconfig } from "../../cluster/access.js";
-import { addUser, cleanKubeconfig, kubeconfigText, writeKubeconfig } from "../../cluster/kubeconfig/index.js";
-import { makeCertificates } from "../../server/auth/ca.js";
+import { addUser, cleanKubeconfig, renderKubeconfig, writeKubeconfig } from "../../cluster/kubeconfig/index.js";
+import { generateCertificates } from "../../server/auth/ca.js";
 
 const MINE = `# clusters of mine
 apiVersion: v1
@@ -49,7 +49,7 @@ let ca: string;
 let otherCa: string;
 beforeAll(async () => {
   dir = mkdtempSync(path.join(os.tmpdir(), "mockube-kubeconfig-"));
-  [ca, otherCa] = (await Promise.all([makeCertificates([], ["127.0.0.1"], Date.now()), makeCertificates([], ["127.0.0.1"], Date.now())])).map((c) => c.ca.cert);
+  [ca, otherCa] = (await Promise.all([generateCertificates([], ["127.0.0.1"], Date.now()), generateCertificates([], ["127.0.0.1"], Date.now())])).map((c) => c.ca.cert);
 });
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
@@ -118,10 +118,10 @@ describe("a kubeconfig with other clusters in it", () => {
     expect(await writeKubeconfig(name, at(2, otherCa), state())).toEqual({ context: "mockube", previous: "prod" });
   });
   it("written by an earlier release, is taken over", async () => {
-    const name = file(kubeconfigText(at(1, otherCa)));
+    const name = file(renderKubeconfig(at(1, otherCa)));
     expect(await writeKubeconfig(name, at(2), state())).toEqual({ context: "mockube", previous: undefined });
     expect(contexts(name)).toEqual(["mockube"]);
-    writeFileSync(name, kubeconfigText(at(1)));
+    writeFileSync(name, renderKubeconfig(at(1)));
     expect(await cleanKubeconfig(name)).toEqual({ contexts: ["mockube"], current: "" });
     expect(config(name)).toMatchObject({ clusters: [], users: [], contexts: [], "current-context": "" });
   });
@@ -158,7 +158,7 @@ describe("a kubeconfig as people save it", () => {
     ["in big-endian UTF-16", utf16(true)],
   ])("%s", async (_what, bytes) => {
     const name = file(bytes);
-    expect(await readKubeconfig(file(kubeconfigText(at(1))))).toMatchObject({ url: "https://127.0.0.1:1" });
+    expect(await readKubeconfig(file(renderKubeconfig(at(1))))).toMatchObject({ url: "https://127.0.0.1:1" });
     expect((await writeKubeconfig(name, at(1), state())).previous).toBe("prod");
     await cleanKubeconfig(name);
     expect(text(name)).toBe(MINE);

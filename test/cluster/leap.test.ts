@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { startCluster } from "../../cluster/index.js";
-import { leapTo, type ManualTime } from "../../cluster/time.js";
+import { nextLeapTarget, type ManualTime } from "../../cluster/time.js";
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
@@ -16,7 +16,7 @@ describe("a clock that is moved over many days", () => {
     ["nobody waits: the end is gone through from timer to timer", { changed: -MINUTE, until: DAY }, DAY - 2 * MINUTE],
     ["nobody knows what has changed", { changed: Number.POSITIVE_INFINITY, wanted: DAY }, undefined],
   ])("%s", (_, { changed, wanted, until }: { changed: number; wanted?: number; until?: number }, to) => {
-    expect(leapTo(0, changed, wanted, until)).toBe(to);
+    expect(nextLeapTarget(0, changed, wanted, until)).toBe(to);
   });
 
   it("a daily CronJob runs each day at its time, and nodes do not report for each minute in between", async () => {

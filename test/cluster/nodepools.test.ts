@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { type NodePool, startCluster } from "../../cluster/index.js";
-import { countNodes, poolProblems, readNodePools } from "../../cluster/nodepools.js";
+import { countNodes, validateNodePools, readNodePools } from "../../cluster/nodepools.js";
 import type { Node } from "../../controllers/runtime/api.js";
 import { defaultNodes, poolNodes } from "../../kubelet/index.js";
 
@@ -106,7 +106,7 @@ describe("node pools", () => {
     ],
     [[{ name: "a", capacity: { "nvidia.com/gpu": "1.5" } }], "nodePools[0].capacity.nvidia.com/gpu: Invalid value"],
   ])("%j is refused, with the place", (pools, text) => {
-    expect(poolProblems(pools)).toEqual([expect.stringContaining(text)]);
+    expect(validateNodePools(pools)).toEqual([expect.stringContaining(text)]);
   });
 
   it("a file is refused with its name", async () => {

@@ -7,9 +7,9 @@ import path from "node:path";
 import type { TLSSocket } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { readKubeconfig, type ServerAccess } from "../../cluster/access.js";
-import { wireTo } from "../../cluster/data/wire.js";
-import { remoteServer } from "../../cluster/remote.js";
-import { type Certificates, makeCertificates } from "../../server/auth/ca.js";
+import { createJsonApiClient } from "../../cluster/data/wire.js";
+import { createTransport } from "../../cluster/remote.js";
+import { type Certificates, generateCertificates } from "../../server/auth/ca.js";
 import { fakeServer, json } from "../client/remote/fake.js";
 import { httpProxy, type RunningProxy, socksProxy } from "../support/proxy.js";
 import { issue } from "../support/pki.js";
@@ -22,7 +22,7 @@ let proxies: Readonly<Record<"plain" | "secure" | "socks", RunningProxy>>;
 const seen: unknown[][] = [];
 let code = 200;
 beforeAll(async () => {
-  certificates = await makeCertificates(["far.example"], ["127.0.0.1"], Date.now());
+  certificates = await generateCertificates(["far.example"], ["127.0.0.1"], Date.now());
   server = createServer(
     { ...certificates.server, ca: certificates.ca.cert, requestCert: true, rejectUnauthorized: false },
     ({ url, headers, socket }, response) => {
@@ -44,10 +44,10 @@ afterAll(async () => {
 });
 
 /** What the server saw of one request. */
-async function ask(access: Partial<ServerAccess>, ...more: [Parameters<typeof remoteServer>[1]?]): Promise<unknown> {
-  const remote = remoteServer({ url: `https://127.0.0.1:${port}`, ca: certificates.ca.cert, ...access }, ...more);
+async function ask(access: Partial<ServerAccess>, ...more: [Parameters<typeof createTransport>[1]?]): Promise<unknown> {
+  const remote = createTransport({ url: `https://127.0.0.1:${port}`, ca: certificates.ca.cert, ...access }, ...more);
   try {
-    (await remote.ask("GET", "/api")).resume();
+    (await remote.request("GET", "/api")).resume();
     return seen.pop();
   } finally {
     remote.close();
@@ -79,7 +79,7 @@ describe("requests with a kubeconfig", () => {
     const tokenFile = path.join(dir, "token");
     let now = 1_000_000;
     const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
-    const remote = remoteServer({ url: "https://h", token: "old", tokenFile });
+    const remote = createTransport({ url: "https://h", token: "old", tokenFile });
     try {
       expect(await remote.headers()).toEqual({ authorization: "Bearer old" });
       writeFileSync(tokenFile, "new\n");
@@ -108,12 +108,12 @@ describe("requests with a kubeconfig", () => {
         users: [{ name: "u", user: { "client-certificate": "cert", "client-key": "key" } }],
       }),
     );
-    const remote = remoteServer({ ...(await readKubeconfig(path.join(dir, "config"))), proxy: false });
+    const remote = createTransport({ ...(await readKubeconfig(path.join(dir, "config"))), proxy: false });
     let now = 1_000_000;
     const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
     const user = async (): Promise<unknown> => {
       now += 1001;
-      for await (const _ of await remote.ask("GET", "/api"));
+      for await (const _ of await remote.request("GET", "/api"));
       return seen.pop()?.[2];
     };
     try {
@@ -137,7 +137,7 @@ describe("requests with a kubeconfig", () => {
     const url = `https://127.0.0.1:${(mute.address() as AddressInfo).port}`;
     const accepted = once(mute, "connection");
     try {
-      await expect(remoteServer({ url, proxy: false }).ask("GET", "/", { patience: 1 })).rejects.toThrow(`${url} does not answer`);
+      await expect(createTransport({ url, proxy: false }).request("GET", "/", { timeoutMs: 1 })).rejects.toThrow(`${url} does not answer`);
     } finally {
       await accepted;
       for (const socket of sockets) socket.destroy();
@@ -146,13 +146,13 @@ describe("requests with a kubeconfig", () => {
   });
   it("do not reuse idle connections after a timeout", async () => {
     const fake = await fakeServer();
-    const remote = remoteServer({ url: fake.url, proxy: false });
+    const remote = createTransport({ url: fake.url, proxy: false });
     try {
       fake.next(json({}), json({}));
-      const responses = await Promise.all([remote.ask("GET", "/a"), remote.ask("GET", "/b")]);
+      const responses = await Promise.all([remote.request("GET", "/a"), remote.request("GET", "/b")]);
       const sockets = responses.map(({ socket }) => socket);
       for (const response of responses) for await (const _ of response);
-      await expect(remote.ask("GET", "/lost", { patience: 1 })).rejects.toThrow("does not answer");
+      await expect(remote.request("GET", "/lost", { timeoutMs: 1 })).rejects.toThrow("does not answer");
       expect(sockets.map(({ destroyed }) => destroyed)).toEqual([true, true]);
     } finally {
       remote.close();
@@ -182,8 +182,8 @@ describe("requests with a kubeconfig", () => {
     proxies.plain.asked.length = 0;
     expect(await ask({ url: "https://far.example" }, () => proxy)).toEqual(PLAIN);
     // it reads what is not encrypted, and has to be told where to bring it
-    const remote = remoteServer({ url: "http://far.example/x" }, () => proxy);
-    (await remote.ask("GET", "/api")).resume();
+    const remote = createTransport({ url: "http://far.example/x" }, () => proxy);
+    (await remote.request("GET", "/api")).resume();
     remote.close();
     expect(proxies.plain.asked).toEqual(["CONNECT far.example:443", "GET http://far.example/x/api"]);
     expect(await ask({ proxy: false }, () => proxy)).toEqual(PLAIN);
@@ -196,11 +196,11 @@ describe("requests with a kubeconfig", () => {
       issued: async () => ({ token: `t${at}`, ...certificate[at] }),
       refused: async () => void at++,
     };
-    const remote = remoteServer({ url: `https://127.0.0.1:${port}`, ca: certificates.ca.cert, plugin });
+    const remote = createTransport({ url: `https://127.0.0.1:${port}`, ca: certificates.ca.cert, plugin });
     code = 401;
-    (await remote.ask("GET", "/a")).resume();
+    (await remote.request("GET", "/a")).resume();
     code = 200;
-    (await remote.ask("GET", "/b")).resume();
+    (await remote.request("GET", "/b")).resume();
     remote.close();
     expect(seen.splice(0)).toEqual([
       ["/a", { authorization: "Bearer t0" }, "jane"],
@@ -214,8 +214,8 @@ describe("requests with a kubeconfig", () => {
       response.end("{}");
     });
     await new Promise<void>((resolve) => own.listen(0, "127.0.0.1", resolve));
-    const remote = remoteServer({ url: `https://127.0.0.1:${(own.address() as AddressInfo).port}`, ca: certificates.ca.cert });
-    for (const method of ["DELETE", "PUT"]) for await (const _ of await remote.ask(method, "/", { body: '{"ä":1}' }));
+    const remote = createTransport({ url: `https://127.0.0.1:${(own.address() as AddressInfo).port}`, ca: certificates.ca.cert });
+    for (const method of ["DELETE", "PUT"]) for await (const _ of await remote.request(method, "/", { body: '{"ä":1}' }));
     remote.close();
     await new Promise((resolve) => own.close(resolve));
     expect(bodies).toEqual(['DELETE {"ä":1}', 'PUT {"ä":1}']);
@@ -224,7 +224,7 @@ describe("requests with a kubeconfig", () => {
     let connections = 0;
     const count = (): void => void connections++;
     server.on("connection", count);
-    const wire = wireTo({ url: `https://127.0.0.1:${port}`, ca: certificates.ca.cert });
+    const wire = createJsonApiClient({ url: `https://127.0.0.1:${port}`, ca: certificates.ca.cert });
     await Promise.all(Array.from({ length: 30 }, () => wire.get("/api")));
     wire.close();
     server.off("connection", count);

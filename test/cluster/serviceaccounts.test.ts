@@ -4,7 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type ServiceAccountOptions, tokenSettings } from "../../cluster/serviceaccounts.js";
-import { makeSigningKey, signingKey } from "../../server/auth/serviceaccounts/keys.js";
+import { generateSigningKey, signingKey } from "../../server/auth/serviceaccounts/keys.js";
 import { wire } from "../support/cluster.js";
 import { exec } from "../support/exec.js";
 import { Api } from "../support/http.js";
@@ -16,9 +16,9 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-const OWN = makeSigningKey();
+const OWN = generateSigningKey();
 const PRIVATE = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ format: "pem", type: "pkcs1" }).toString();
-const PUBLIC = createPublicKey(makeSigningKey()).export({ format: "pem", type: "spki" }).toString();
+const PUBLIC = createPublicKey(generateSigningKey()).export({ format: "pem", type: "spki" }).toString();
 const idOf = (pem: string): string => signingKey(pem).id;
 function fileWith(text: string): string {
   const file = path.join(mkdtempSync(path.join(dir, "key-")), "key.pem");

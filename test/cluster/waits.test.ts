@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { createWaits } from "../../cluster/waits.js";
+import { createStartupGates } from "../../cluster/waits.js";
 import { createActivity } from "../../controllers/runtime/activity.js";
 
 describe("a client that looks into a pod while the cluster is never idle", () => {
@@ -8,7 +8,7 @@ describe("a client that looks into a pod while the cluster is never idle", () =>
     const activity = createActivity();
     activity.begin();
     const known = new Set(["seen"]);
-    const { awake } = createWaits({ wake: async () => {}, late: isLate ? { acts: async () => {} } : undefined }, activity, (uid) => known.has(uid));
+    const { awake } = createStartupGates({ wake: async () => {}, late: isLate ? { acts: async () => {} } : undefined }, activity, (uid) => known.has(uid));
     const outcome = (uid: string): Promise<string> => Promise.race([awake(uid).then(() => "goes on"), turn().then(() => "waits")]);
     return { activity, known, awake, outcome };
   }

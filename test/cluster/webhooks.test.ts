@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import type { ClusterOptions } from "../../cluster/options.js";
 import type { KubeObject } from "../../kinds/object.js";
-import { makeCertificates } from "../../server/auth/ca.js";
+import { generateCertificates } from "../../server/auth/ca.js";
 import { type Hook, type Webhook, webhook } from "../support/webhook.js";
 
 const SERVICES = "/api/v1/namespaces/default/services";
@@ -53,7 +53,7 @@ describe("webhooks of a cluster", () => {
   const map = (name: string, hook?: string): object => ({ metadata: { name, labels: hook ? { hook } : {} } });
   const service = (name: string, annotations = {}): object => ({ metadata: { name, annotations }, spec: { ports: [{ port: 443 }] } });
   async function program(hook: Hook): Promise<Webhook> {
-    const made = await webhook(hook, 0, await makeCertificates(["hook.default.svc", "late.default.svc"], [], Date.now()));
+    const made = await webhook(hook, 0, await generateCertificates(["hook.default.svc", "late.default.svc"], [], Date.now()));
     undo.push(() => made.stop());
     return made;
   }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { builtIn } from "../../kinds/schema/schema.js";
-import { decodeBody, type Expected } from "../../server/codec/body.js";
+import { decodeBody, type ExpectedType } from "../../server/codec/body.js";
 import { encodeStored, listFrame, stringify, withTypeMeta } from "../../server/codec/encode.js";
 import { resolvePlain } from "../../server/codec/yaml/resolve.js";
 import { jsonToYaml, yamlToJson } from "../../server/codec/yaml.js";
 
-const MAP: Expected = { group: "", version: "v1", kind: "ConfigMap", schema: builtIn("io.k8s.api.core.v1.ConfigMap") };
-const SET: Expected = { group: "apps", version: "v1", kind: "StatefulSet", schema: builtIn("io.k8s.api.apps.v1.StatefulSet") };
+const MAP: ExpectedType = { group: "", version: "v1", kind: "ConfigMap", schema: builtIn("io.k8s.api.core.v1.ConfigMap") };
+const SET: ExpectedType = { group: "apps", version: "v1", kind: "StatefulSet", schema: builtIn("io.k8s.api.apps.v1.StatefulSet") };
 
-const read = (expected: Expected, text: string, options = {}) => decodeBody(Buffer.from(text), expected, options);
-const refusal = async (expected: Expected, text: string, options = {}) =>
+const read = (expected: ExpectedType, text: string, options = {}) => decodeBody(Buffer.from(text), expected, options);
+const refusal = async (expected: ExpectedType, text: string, options = {}) =>
   read(expected, text, options).then(
     () => "accepted",
     (error: Error) => error.message,

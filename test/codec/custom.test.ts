@@ -3,7 +3,7 @@ import { structuralOf } from "../../kinds/apiextensions/structural.js";
 import type { CustomSchema } from "../../kinds/schema/schema.js";
 import { canonical } from "../../server/codec/canonical.js";
 import { decodeJson, decodeValue } from "../../server/codec/decode.js";
-import { inMapOrder } from "../../server/codec/custom.js";
+import { withSortedKeys } from "../../server/codec/custom.js";
 import { mapListFrame } from "../../server/codec/encode.js";
 import { DecodeError } from "../../server/codec/errors.js";
 import { fromUnstructured } from "../../server/codec/unstructured.js";
@@ -81,8 +81,8 @@ describe("custom objects are read by their schema", () => {
 describe("custom objects on the wire", () => {
   it("have their keys in order, as Go writes maps", () => {
     const ordered = { a: [{ b: 1, c: 2 }], b: { c: null } };
-    expect(inMapOrder(ordered)).toBe(ordered);
-    expect(JSON.stringify(inMapOrder({ b: [{ d: 1, c: { f: 1, e: 2 } }], a: 1 }))).toBe('{"a":1,"b":[{"c":{"e":2,"f":1},"d":1}]}');
+    expect(withSortedKeys(ordered)).toBe(ordered);
+    expect(JSON.stringify(withSortedKeys({ b: [{ d: 1, c: { f: 1, e: 2 } }], a: 1 }))).toBe('{"a":1,"b":[{"c":{"e":2,"f":1},"d":1}]}');
   });
 
   it("stand in lists that say what they are in that order, too", () => {

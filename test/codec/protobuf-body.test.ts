@@ -1,16 +1,16 @@
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { describe, expect, it } from "vitest";
 import { builtIn } from "../../kinds/schema/schema.js";
-import { decodeBody, type Expected } from "../../server/codec/body.js";
+import { decodeBody, type ExpectedType } from "../../server/codec/body.js";
 import { encodeMessage } from "../../server/codec/protobuf/members.js";
 import { wrap } from "../../server/codec/protobuf/envelope.js";
 
-const CONFIG_MAP: Expected = { group: "", version: "v1", kind: "ConfigMap", schema: builtIn("io.k8s.api.core.v1.ConfigMap") };
-const DEPLOYMENT: Expected = { group: "apps", version: "v1", kind: "Deployment", schema: builtIn("io.k8s.api.apps.v1.Deployment") };
+const CONFIG_MAP: ExpectedType = { group: "", version: "v1", kind: "ConfigMap", schema: builtIn("io.k8s.api.core.v1.ConfigMap") };
+const DEPLOYMENT: ExpectedType = { group: "apps", version: "v1", kind: "Deployment", schema: builtIn("io.k8s.api.apps.v1.Deployment") };
 const configMap = encodeMessage(CONFIG_MAP.schema.name, { metadata: { name: "a" }, data: { k: "v" } });
 
 const decode = (body: Buffer, expected = CONFIG_MAP) => decodeBody(body, expected, { protobuf: true, strict: true });
-const refusal = (body: Buffer, expected?: Expected): Promise<string> =>
+const refusal = (body: Buffer, expected?: ExpectedType): Promise<string> =>
   decode(body, expected).then(
     () => "decoded",
     (error: Error) => error.message,
@@ -69,7 +69,7 @@ describe("protobuf: bodies", () => {
   });
 
   it("refuses a custom resource: it has no message", async () => {
-    const thing: Expected = { group: "example.com", version: "v1", kind: "Thing", schema: { builtIn: false, name: "com.example.v1.Thing" } };
+    const thing: ExpectedType = { group: "example.com", version: "v1", kind: "Thing", schema: { builtIn: false, name: "com.example.v1.Thing" } };
     expect(await refusal(wrap("example.com/v1", "Thing", Buffer.alloc(0)), thing)).toBe(
       'Thing in version "v1" cannot be handled as a Thing: object *unstructured.Unstructured does not implement the protobuf marshalling interface and cannot be encoded to a protobuf message',
     );
@@ -83,7 +83,7 @@ describe("protobuf: bodies", () => {
     const groups = field(4, WireType.LengthDelimited, (w) => w.bytes(new BinaryWriter().int64(5).int64(-6).finish()));
     const security = field(14, WireType.LengthDelimited, (w) => w.bytes(groups));
     const pod = field(2, WireType.LengthDelimited, (w) => w.bytes(security));
-    const expected: Expected = { group: "", version: "v1", kind: "Pod", schema: builtIn("io.k8s.api.core.v1.Pod") };
+    const expected: ExpectedType = { group: "", version: "v1", kind: "Pod", schema: builtIn("io.k8s.api.core.v1.Pod") };
     expect((await decode(wrap("v1", "Pod", pod), expected)).object).toMatchObject({ spec: { securityContext: { supplementalGroups: [5, -6] } } });
   });
 

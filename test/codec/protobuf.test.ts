@@ -10,7 +10,7 @@ import { encodeList, encodeProtobuf, measureProtobuf, watchFrame } from "../../s
 import { decodeMessage } from "../../server/codec/protobuf/decode.js";
 import { encodeMessage } from "../../server/codec/protobuf/members.js";
 import { unwrap } from "../../server/codec/protobuf/envelope.js";
-import { messageOf } from "../../server/codec/protobuf/messages.js";
+import { getMessageDescriptor } from "../../server/codec/protobuf/messages.js";
 import type { KeyValue } from "../../storage/store.js";
 import { filled } from "./filled.js";
 import { DIGESTS } from "./protobuf-digests.js";
@@ -146,7 +146,7 @@ describe("protobuf: every kind goes there and back", () => {
 
   it("has no number twice in a message, and every field of the facts once", () => {
     for (const [name, fact] of Object.entries(facts().structs)) {
-      const message = messageOf(name);
+      const message = getMessageDescriptor(name);
       if (!message) continue;
       let values = 0;
       const walk = (fields: typeof message.fields): void => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../cluster/random.js";
-import { SimilarTexts } from "../../server/codec/similar.js";
+import { IncrementalJsonParser } from "../../server/codec/similar.js";
 
 const pod = (i: number) => ({
   metadata: { name: `web-${10 ** i}`, labels: { app: "web" } },
@@ -18,7 +18,7 @@ function outcome(run: () => unknown): string {
 
 describe("JSON texts that are alike", () => {
   it("share the parts that are the same, also after parts of other lengths", () => {
-    const texts = new SimilarTexts();
+    const texts = new IncrementalJsonParser();
     const pods = [0, 1, 2].map((i) => texts.parse(Buffer.from(JSON.stringify(pod(i)))) as ReturnType<typeof pod>);
     expect(pods).toEqual([pod(0), pod(1), pod(2)]);
     expect(pods[2].metadata.labels).toBe(pods[0].metadata.labels);
@@ -39,14 +39,14 @@ describe("JSON texts that are alike", () => {
     ["more after the end", "{}", "{}{}"],
     ["nothing", "{}", ""],
   ])("are read as JSON.parse reads them: %s", (_, ...given) => {
-    const texts = new SimilarTexts();
+    const texts = new IncrementalJsonParser();
     for (const text of [...given, ...given]) expect(outcome(() => texts.parse(Buffer.from(text)))).toBe(outcome(() => JSON.parse(text)));
   });
 
   it.each(["a", "app.kubernetes.io/name", "__proto__", "7", 'k:{"ip":"1"}', 'a":globalThis.wrong=1,"b', "a\n", "é"])(
     "are read in the same way when the key %j comes often, and then goes",
     (key) => {
-      const texts = new SimilarTexts();
+      const texts = new IncrementalJsonParser();
       const given = Array.from({ length: 40 }, (_, i) => `{${JSON.stringify(i < 38 ? key : "other")}:${i},"z":"${i % 3}","z":["${i}"]}`);
       const read = given.map((text) => texts.parse(Buffer.from(text)));
       expect(read.map((value) => JSON.stringify(value))).toEqual(given.map((text) => JSON.stringify(JSON.parse(text))));
@@ -59,7 +59,7 @@ describe("JSON texts that are alike", () => {
     const random = seededRandom(7);
     const below = (limit: number): number => Math.floor(random() * limit);
     const pieces = ['"', "\\", ",", ":", "[", "]", "{", "}", "1", "a", "é", '"a":', "null,", '"b":[],', ""];
-    const texts = new SimilarTexts();
+    const texts = new IncrementalJsonParser();
     const wrong: string[] = [];
     let valid = 0;
     for (let round = 0, text = ""; round < 5000; round++) {

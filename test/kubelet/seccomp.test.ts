@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { seccompFault } from "../../kubelet/runtimemanager/seccomp.js";
+import { validateSeccompProfile } from "../../kubelet/runtimemanager/seccomp.js";
 
 const local = (localhostProfile: string) => ({ seccompProfile: { type: "Localhost", localhostProfile } });
 const missing = (path: string): string =>
@@ -16,5 +16,5 @@ it.each<[string, object | undefined, object | undefined, string | undefined]>([
 ])("seccomp profile: %s", (_what, ofPod, ofContainer, fault) => {
   const pod = { metadata: {}, spec: { containers: [], ...(ofPod ? { securityContext: ofPod } : {}) } };
   const container = { name: "c", ...(ofContainer ? { securityContext: ofContainer } : {}) };
-  expect(seccompFault(pod, container, (path) => path === "/var/lib/kubelet/seccomp/profiles/audit.json")).toBe(fault);
+  expect(validateSeccompProfile(pod, container, (path) => path === "/var/lib/kubelet/seccomp/profiles/audit.json")).toBe(fault);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { CLAIMS, NODES, type Pod, VOLUMES } from "../../controllers/runtime/api.js";
-import { CONTROLLER_ATTACHES } from "../../controllers/runtime/attachables.js";
+import { CONTROLLER_MANAGED_ATTACH_ANNOTATION } from "../../controllers/runtime/attachables.js";
 import type { KubeObject } from "../../kinds/object.js";
 import type { Volume } from "../../kinds/schema/api/core.v1.js";
 import { createVolumeManager } from "../../kubelet/volumemanager/index.js";
@@ -63,7 +63,7 @@ describe("the volume manager", () => {
     expect(faults).toEqual(fault === undefined ? [] : [`MountVolume.SetUp failed for volume "v" : ${fault}`]);
   });
   it("waits until the controller has attached a volume, and wakes the pod then", async () => {
-    const node = { metadata: { name: "n", annotations: { [CONTROLLER_ATTACHES]: "true" } }, spec: {}, status: {} };
+    const node = { metadata: { name: "n", annotations: { [CONTROLLER_MANAGED_ATTACH_ANNOTATION]: "true" } }, spec: {}, status: {} };
     const { manager, world, woken } = await managerOf([node, claim("Bound"), volume({ csi: { driver: "d", volumeHandle: "h" } })]);
     expect([manager.areReady(claimed), manager.unattached(claimed), manager.lackOf(claimed).unattached]).toEqual([false, ["v"], ["pv"]]);
     const status = { volumesAttached: [{ name: "kubernetes.io/csi/d^h", devicePath: "" }] };

@@ -1,9 +1,9 @@
 import type { Client, ClientDeleteOptions, Informer, InformerHandler, Informers, ResourceClient, ResourceRef, WriteOptions } from "../../client/client.js";
 import { manualTime } from "../../cluster/time.js";
 import { createActivity } from "../../controllers/runtime/activity.js";
-import { QueueCounts } from "../../controllers/runtime/queuecounts.js";
+import { WorkQueueMetrics } from "../../controllers/runtime/queuecounts.js";
 import { type ManualClock, manualClock } from "../../controllers/runtime/clock.js";
-import { createEventNames } from "../../controllers/runtime/eventnames.js";
+import { createEventNameGenerator } from "../../controllers/runtime/eventnames.js";
 import { Heartbeats } from "../../controllers/runtime/heartbeats.js";
 import { createJournal } from "../../controllers/runtime/journal.js";
 import type { ControllerContext } from "../../controllers/runtime/types.js";
@@ -93,12 +93,12 @@ export class World {
         this.events.push({ component, host, about: `${about.kind}/${about.metadata.name}`, type, reason, message, ...(fieldPath ? { fieldPath } : {}) });
       },
     }),
-    eventNames: createEventNames(),
+    eventNames: createEventNameGenerator(),
     heartbeats: new Heartbeats(),
     journal: createJournal(this.clock),
     random: () => 0.5,
     activity: this.activity,
-    queues: new QueueCounts(),
+    queues: new WorkQueueMetrics(),
   };
 
   store(ref: ResourceRef): Store {

@@ -5,13 +5,13 @@ import { builtIn, type CustomSchema } from "../../kinds/schema/schema.js";
 import type { KubeObject, ManagedFieldsEntry } from "../../kinds/object.js";
 import { ApiError } from "../../server/errors.js";
 import {
-  type Applied,
+  type ServerSideApplyResult,
   apply,
   defaultManager,
   fromScaleManagedFields,
   ignoreTimestamps,
   toScaleManagedFields,
-  typeOf,
+  getMergeType,
   updateManagedFields,
   validateFieldManager,
 } from "../../server/pipeline/patch/apply/index.js";
@@ -46,7 +46,7 @@ const menu = (data: Record<string, unknown> | undefined, metadata: object = {}):
   metadata: { name: "menu", ...metadata },
   ...(data ? { data } : {}),
 });
-const applyMenu = (live: KubeObject | undefined, manager: string, patchObject: KubeObject, force = false): Applied =>
+const applyMenu = (live: KubeObject | undefined, manager: string, patchObject: KubeObject, force = false): ServerSideApplyResult =>
   apply({ schema: CONFIG_MAP, live, patchObject, manager, force, apiVersion: "v1", nowIso: tick() });
 const writeMenu = (live: KubeObject | undefined, manager: string, next: KubeObject): KubeObject =>
   stored(updateManagedFields({ schema: CONFIG_MAP, live, next, manager, apiVersion: "v1", nowIso: tick() }));
@@ -248,7 +248,7 @@ describe("apply: custom resources", () => {
 
   it("lose their managers where a version that one of them wrote has no room for a field; applies say which", () => {
     const older = busType({ type: "array", items: { type: "object", properties: { no: { type: "integer" } } } });
-    const convert = (object: KubeObject, apiVersion: string) => ({ type: typeOf(older), object: { ...object, apiVersion } });
+    const convert = (object: KubeObject, apiVersion: string) => ({ type: getMergeType(older), object: { ...object, apiVersion } });
     const context = { schema: keyed, manager: "ann", apiVersion: "example.com/v1", convert };
     const one = run(keyed, undefined, "ann", [{ no: 1, who: "x" }]);
     const old = { manager: "old", operation: "Update", apiVersion: "example.com/v0", fieldsType: "FieldsV1", fieldsV1: { "f:spec": {} } } as const;

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { readConfiguration } from "../../server/pipeline/admission/configuration.js";
-import type { AdmissionSwitches } from "../../server/pipeline/admission/switches.js";
+import type { AdmissionPluginFlags } from "../../server/pipeline/admission/switches.js";
 
 const HEAD = "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\n";
 const OWN = { apiVersion: "pod-security.admission.config.k8s.io/v1", kind: "PodSecurityConfiguration", defaults: { enforce: "baseline" } };
 /** A file with these settings of one plugin. */
 const file = (plugin: object): string => `${HEAD}plugins: ${JSON.stringify([plugin])}\n`;
-const read = (text: string, switches: AdmissionSwitches = {}) => readConfiguration(text, switches, async () => JSON.stringify(OWN));
+const read = (text: string, switches: AdmissionPluginFlags = {}) => readConfiguration(text, switches, async () => JSON.stringify(OWN));
 
 describe("--admission-control-config-file", () => {
   it.each<[what: string, text: string, podSecurity: object | undefined]>([
@@ -22,7 +22,7 @@ describe("--admission-control-config-file", () => {
     });
   });
 
-  it.each<[text: string, why: string, switches?: AdmissionSwitches]>([
+  it.each<[text: string, why: string, switches?: AdmissionPluginFlags]>([
     ["", "failed to apply admission: failed to read plugin config: Object 'Kind' is missing in ''"],
     [`${HEAD}plugin: []`, 'failed to apply admission: failed to read plugin config: strict decoding error: unknown field "plugin"'],
     [

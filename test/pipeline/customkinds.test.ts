@@ -4,13 +4,13 @@ import { servedResources } from "../../cluster/controllers.js";
 import { createGarbageCollector } from "../../controllers/gc/index.js";
 import { createNamespaceController } from "../../controllers/namespace/index.js";
 import { createResourceQuotaController } from "../../controllers/resourcequota/index.js";
-import { createContext, silentLog } from "../../controllers/runtime/context.js";
+import { createControllerContext, silentLog } from "../../controllers/runtime/context.js";
 import { kindOf } from "../../kinds/apiextensions/kind.js";
 import { structuralOf } from "../../kinds/apiextensions/structural.js";
 import type { Kind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { column, NAME_COLUMN, printer } from "../../kinds/printing.js";
-import { encodeAt, objectOf } from "../../server/pipeline/objects.js";
+import { encodeAt, decodeEntry } from "../../server/pipeline/objects.js";
 import { appOf, world } from "./world.js";
 
 const wheels = { type: "array", items: { type: "object", properties: { at: { type: "string" }, size: { type: "integer" } } } };
@@ -48,7 +48,7 @@ describe("a custom object that is parsed anew", () => {
   it("is stored in the order of maps, and has its metadata in that of the struct", () => {
     const { bytes } = encodeAt({ ...one("a", { spec: {} }), metadata: { annotations: { b: "c" }, generation: 1, name: "a" } }, 5, bus.schema);
     expect(bytes.toString()).toMatch(/^{"apiVersion":"[^"]*","kind":"Bus","metadata":{"annotations":/);
-    const parsed = objectOf({ key: "", revision: 5, created: 5, bytes: Buffer.from(bytes as Buffer), memo: undefined }, { ...bus, storedAs: undefined });
+    const parsed = decodeEntry({ key: "", revision: 5, created: 5, bytes: Buffer.from(bytes as Buffer), memo: undefined }, { ...bus, storedAs: undefined });
     expect(JSON.stringify(parsed.metadata)).toBe('{"name":"a","resourceVersion":"5","generation":1,"annotations":{"b":"c"}}');
   });
 });
@@ -172,7 +172,7 @@ describe("a custom kind comes while the server runs, is served, and goes", () =>
     const { services, clock } = made;
     const client = createClient(services);
     const informers = createInformers(services);
-    const context = createContext({ client, informers, clock, log: silentLog, random: services.random });
+    const context = createControllerContext({ client, informers, clock, log: silentLog, random: services.random });
     const served = servedResources(kinds);
     const running = [createResourceQuotaController(served), createGarbageCollector(served), createNamespaceController(served, { delayMs: 0 })].map((c) =>
       c.start(context),

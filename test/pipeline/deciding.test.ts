@@ -3,14 +3,14 @@ import { cloneJson } from "../../apimachinery/exact.js";
 import type { Kind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
 import { badRequest } from "../../server/errors.js";
-import { chainOf, pluginsWith } from "../../server/pipeline/admission/chain.js";
+import { createAdmissionChain, allOrderedPlugins } from "../../server/pipeline/admission/chain.js";
 import type { AdmissionPlugin } from "../../server/pipeline/admission/types.js";
 import { create } from "../../server/pipeline/create.js";
 import { PendingDecision } from "../../server/pipeline/deciding.js";
 import { patch } from "../../server/pipeline/patch.js";
 import { modify, put } from "../../server/pipeline/put.js";
 import { putScale } from "../../server/pipeline/scale.js";
-import type { Deciding, Services } from "../../server/pipeline/types.js";
+import type { DecisionServices, Services } from "../../server/pipeline/types.js";
 import { committingLater } from "./stores.js";
 import { podSpec, refusal, type World, world } from "./world.js";
 
@@ -74,13 +74,13 @@ function asking(answer: (object: KubeObject) => Promise<string>) {
   const concerns = (object: KubeObject | undefined): object is KubeObject => ["ConfigMap", "Service"].includes(object?.kind ?? "");
   const plugin: AdmissionPlugin = {
     name: "Asking",
-    validate({ object }, _ctx, services: Deciding) {
+    validate({ object }, _ctx, services: DecisionServices) {
       if (!concerns(object)) return;
       const [said] = services.answers([question(object)]);
       if (said !== "yes") throw badRequest(`not admitted: ${said}`);
     },
   };
-  const services: Services = { ...made.services, admission: chainOf(pluginsWith([plugin])) };
+  const services: Services = { ...made.services, admission: createAdmissionChain(allOrderedPlugins([plugin])) };
   const make = async (path: string, object: Record<string, unknown>) =>
     (await create(services, made.ctx(), { ...made.target(path), name: "" }, { metadata: { name: made.target(path).name }, ...object } as KubeObject)).object;
   return { asked, make };
@@ -226,7 +226,7 @@ describe("a decision can wait for somebody outside", () => {
       name: "Restless",
       validate: (_attributes, _ctx, services) => void services.answers([{ text: String(n++), ask: async () => "yes" }]),
     };
-    const services: Services = { ...made.services, admission: chainOf([restless]) };
+    const services: Services = { ...made.services, admission: createAdmissionChain([restless]) };
     expect(await refusal(create(services, made.ctx(), made.target("configmaps"), { metadata: { name: "a" } }))).toMatchObject({ code: 504, reason: "Timeout" });
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { removeCollection } from "../../server/pipeline/deletecollection.js";
 import { remove } from "../../server/pipeline/delete.js";
-import { PLAIN_LIST } from "../../server/pipeline/list.js";
-import { EVERYTHING, selectionOf } from "../../server/pipeline/selection.js";
+import { DEFAULT_LIST_PARAMETERS } from "../../server/pipeline/list.js";
+import { EVERYTHING, parseSelection } from "../../server/pipeline/selection.js";
 import { podSpec, refusal, type World, world } from "./world.js";
 
 const running = async (made: World, path = "pods/a", spec: object = podSpec) => {
@@ -163,14 +163,14 @@ describe("pipeline: delete", () => {
     const picked = await removeCollection(
       made.services,
       made.ctx(),
-      { kind, namespace: "default", selection: selectionOf(kind, "pick=yes", "") },
+      { kind, namespace: "default", selection: parseSelection(kind, "pick=yes", "") },
       {},
-      PLAIN_LIST,
+      DEFAULT_LIST_PARAMETERS,
     );
     expect(picked.entries.map((e) => e.key.split("/").at(-1))).toEqual(["a", "c"]);
     expect(made.has("configmaps/b")).toBe(true);
     for (const name of ["a", "c"]) await made.create(`configmaps/${name}`, {});
-    await removeCollection(made.services, made.ctx(), { kind, namespace: "default", selection: EVERYTHING }, {}, { ...PLAIN_LIST, limit: 2 });
+    await removeCollection(made.services, made.ctx(), { kind, namespace: "default", selection: EVERYTHING }, {}, { ...DEFAULT_LIST_PARAMETERS, limit: 2 });
     expect(["a", "b", "c"].filter((name) => made.has(`configmaps/${name}`))).toEqual(["c"]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { builtIn } from "../../kinds/schema/schema.js";
 import { deletionFinalizers } from "../../server/pipeline/delete.js";
-import { foldOwnerReferences } from "../../server/pipeline/metadata.js";
+import { dedupOwnerReferences } from "../../server/pipeline/metadata.js";
 import { mergeScalars } from "../../server/pipeline/patch/strategic-lists.js";
 import { applyStrategicMergePatch } from "../../server/pipeline/patch/strategic.js";
 import type { RequestContext } from "../../server/pipeline/types.js";
@@ -16,7 +16,7 @@ describe("writes: what is twice as long takes twice as long", () => {
   it("owners of an object", () => {
     const ctx = { warn: () => {} } as unknown as RequestContext;
     const make = (count: number) => ({ metadata: { ownerReferences: list(count, (i) => ({ apiVersion: "v1", kind: "Pod", name: "p", uid: `u${i}` })) } });
-    expect(growthOf(make, (object) => foldOwnerReferences(object, ctx, false))).toBeLessThan(5);
+    expect(growthOf(make, (object) => dedupOwnerReferences(object, ctx, false))).toBeLessThan(5);
   });
 
   it("finalizers of what is deleted", () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { PodSecuritySettings } from "../../kinds/podsecurity/settings.js";
 import { PREFIX } from "../../kinds/podsecurity/standards.js";
-import { warningsOfPods } from "../../server/pipeline/admission/podsecurity/existing.js";
-import { rulesOf } from "../../server/pipeline/admission/podsecurity/rules.js";
-import type { Deciding, RequestContext } from "../../server/pipeline/types.js";
+import { evaluatePodsInNamespace } from "../../server/pipeline/admission/podsecurity/existing.js";
+import { compilePodSecurityRules } from "../../server/pipeline/admission/podsecurity/rules.js";
+import type { DecisionServices, RequestContext } from "../../server/pipeline/types.js";
 import { podSpec, refusal, type World, world } from "./world.js";
 
 const labelled = (labels: Record<string, string | null>) => ({
@@ -140,12 +140,12 @@ describe("Pod Security: labels of namespaces", () => {
   it("are compared with so many pods, and for so long", async () => {
     const made = await worldWith({});
     const pods = Array.from({ length: 3002 }, (_, i) => ({ key: "", revision: 1, created: 1, memo: { metadata: { name: `p-${i}` }, spec: podSpec } }));
-    const services = { kinds: made.services.kinds, store: { list: () => ({ entries: pods }) } } as unknown as Deciding;
+    const services = { kinds: made.services.kinds, store: { list: () => ({ entries: pods }) } } as unknown as DecisionServices;
     const warnings = (changes?: Partial<RequestContext>) =>
-      warningsOfPods(rulesOf({}), "team", { level: "baseline", version: "latest" }, made.ctx(changes), services);
+      evaluatePodsInNamespace(compilePodSecurityRules({}), "team", { level: "baseline", version: "latest" }, made.ctx(changes), services);
     expect(warnings()).toEqual(["new PodSecurity enforce level only checked against the first 3000 of 3002 existing pods"]);
     const patience = { until: performance.now(), over: () => new Error() };
-    expect(warnings({ patience })).toEqual(["new PodSecurity enforce level only checked against the first 1 of 3002 existing pods"]);
+    expect(warnings({ deadline: patience })).toEqual(["new PodSecurity enforce level only checked against the first 1 of 3002 existing pods"]);
   });
 });
 

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { Kind } from "../../kinds/kind.js";
 import { ApiError, type Status } from "../../server/errors.js";
 import { get } from "../../server/pipeline/get.js";
-import { list, PLAIN_LIST } from "../../server/pipeline/list.js";
-import { EVERYTHING, type Selection, selectionOf } from "../../server/pipeline/selection.js";
+import { list, DEFAULT_LIST_PARAMETERS } from "../../server/pipeline/list.js";
+import { EVERYTHING, type Selection, parseSelection } from "../../server/pipeline/selection.js";
 import { type WatchParameters, watch } from "../../server/pipeline/watch.js";
 import { podSpec, type World, world } from "./world.js";
 
@@ -23,8 +23,8 @@ async function filled(names: readonly string[]): Promise<World> {
   for (const name of names) await made.create(`configmaps/${name}`, { metadata: { labels: { odd: String(name.charCodeAt(0) % 2) } } });
   return made;
 }
-const page = (made: World, parameters: Partial<typeof PLAIN_LIST>, selection: Selection = EVERYTHING) =>
-  list(made.services, made.target("configmaps").kind, "default", { ...PLAIN_LIST, ...parameters }, selection);
+const page = (made: World, parameters: Partial<typeof DEFAULT_LIST_PARAMETERS>, selection: Selection = EVERYTHING) =>
+  list(made.services, made.target("configmaps").kind, "default", { ...DEFAULT_LIST_PARAMETERS, ...parameters }, selection);
 const names = (got: { entries: readonly { key: string }[] }) => got.entries.map((e) => e.key.split("/").at(-1)).join("");
 
 describe("pipeline: get and list", () => {
@@ -78,7 +78,7 @@ describe("pipeline: get and list", () => {
 
   it("fills a selective page and does not count what is left", async () => {
     const made = await filled(["a", "b", "c", "d", "e"]);
-    const selection = selectionOf(made.target("configmaps").kind, "odd=1", "");
+    const selection = parseSelection(made.target("configmaps").kind, "odd=1", "");
     const first = page(made, { limit: 2 }, selection);
     const rest = page(made, { limit: 2, continue: first.continue }, selection);
     expect([names(first), first.remainingItemCount, names(rest), rest.continue]).toEqual(["ac", undefined, "e", ""]);
@@ -107,7 +107,7 @@ describe("pipeline: selection", () => {
   ])("of %s by %j and %j: %s", async (resource, labels, fields, picked) => {
     const made = await world();
     const object = { metadata: { name: "p", labels: { app: "a" } }, spec: podSpec, status: { phase: "Pending" } };
-    expect(selectionOf(made.target(resource).kind, labels, fields).matches(object)).toBe(picked);
+    expect(parseSelection(made.target(resource).kind, labels, fields).matches(object)).toBe(picked);
   });
 
   it.each([
@@ -116,7 +116,7 @@ describe("pipeline: selection", () => {
     ["configmaps", "data=1", '"data" is not a known field selector: only "metadata.name", "metadata.namespace"'],
   ])("of %s by the unknown field of %s is refused", async (resource, fields, message) => {
     const made = await world();
-    expect(refused(() => selectionOf(made.target(resource).kind, "", fields))).toMatchObject({ code: 400, message });
+    expect(refused(() => parseSelection(made.target(resource).kind, "", fields))).toMatchObject({ code: 400, message });
   });
 });
 
@@ -175,7 +175,7 @@ describe("pipeline: watch", () => {
   it("shows what enters a selection as added and what leaves it as deleted, in its last selected form", async () => {
     const made = await filled(["a"]);
     const { kind } = made.target("configmaps");
-    const { seen } = watching(made, { resourceVersion: String(made.store.revision) }, selectionOf(kind, "pick", ""));
+    const { seen } = watching(made, { resourceVersion: String(made.store.revision) }, parseSelection(kind, "pick", ""));
     const label = (pick: string | null) => made.patch("configmaps/a", { metadata: { labels: { pick } } });
     await label("1");
     await label("2");
@@ -224,14 +224,14 @@ describe("pipeline: pages", () => {
     for (const name of ["a", "b"]) await made.create(`events/${name}`, { involvedObject: { namespace: "default" } });
     for (const group of ["", "events.k8s.io"]) {
       const kind = made.services.kinds.find(group, "v1", "events") as Kind;
-      const first = list(made.services, kind, "default", { ...PLAIN_LIST, limit: 1, resourceVersion: "0" });
+      const first = list(made.services, kind, "default", { ...DEFAULT_LIST_PARAMETERS, limit: 1, resourceVersion: "0" });
       expect([names(first), first.remainingItemCount]).toEqual(["a", 1]);
       expect(JSON.parse(Buffer.from(first.continue, "base64url").toString()).start).toBe("a\0");
-      expect(names(list(made.services, kind, "default", { ...PLAIN_LIST, limit: 1, continue: first.continue }))).toBe("b");
+      expect(names(list(made.services, kind, "default", { ...DEFAULT_LIST_PARAMETERS, limit: 1, continue: first.continue }))).toBe("b");
       await made.store.compact(made.store.revision);
       const sink = { items() {}, initialEventsEnd() {} };
       expect(
-        refused(() => watch(made.services, { kind, namespace: "default", selection: selectionOf(kind, "", "") }, { resourceVersion: "1" }, sink)),
+        refused(() => watch(made.services, { kind, namespace: "default", selection: parseSelection(kind, "", "") }, { resourceVersion: "1" }, sink)),
       ).toMatchObject({
         code: 410,
         message: "The resourceVersion for the provided watch is too old.",
@@ -255,11 +255,11 @@ describe("pipeline: pages", () => {
   it("are none where a selector names the one object: that is read by its key", async () => {
     const made = await filled(["a", "b", "c"]);
     const { kind } = made.target("configmaps");
-    const one = page(made, { limit: 1 }, selectionOf(kind, "", "metadata.name=b"));
+    const one = page(made, { limit: 1 }, parseSelection(kind, "", "metadata.name=b"));
     expect([names(one), one.continue, one.remainingItemCount]).toEqual(["b", "", undefined]);
-    expect(names(page(made, { limit: 1 }, selectionOf(kind, "odd=1", "metadata.name=b")))).toBe("");
+    expect(names(page(made, { limit: 1 }, parseSelection(kind, "odd=1", "metadata.name=b")))).toBe("");
     // over all namespaces there is no such key
-    const everywhere = list(made.services, kind, "", { ...PLAIN_LIST, limit: 1 }, selectionOf(kind, "", "metadata.name=b"));
+    const everywhere = list(made.services, kind, "", { ...DEFAULT_LIST_PARAMETERS, limit: 1 }, parseSelection(kind, "", "metadata.name=b"));
     expect([names(everywhere), everywhere.continue === ""]).toEqual(["b", false]);
   });
 });

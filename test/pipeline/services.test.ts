@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../kinds/object.js";
 import { PortOperation, staticBand } from "../../server/pipeline/resources/nodeports.js";
-import { addressRanges, drawAddress } from "../../server/pipeline/resources/serviceips.js";
+import { addressRanges, pickFreeAddress } from "../../server/pipeline/resources/serviceips.js";
 import { refusal, type World, world } from "./world.js";
 
 const service = (spec: Record<string, unknown> = {}): Record<string, unknown> => ({ spec: { ports: [{ port: 80 }], ...spec } });
@@ -146,14 +146,14 @@ describe("ServiceCIDRs give addresses", () => {
   it("leave the first addresses of a large network to those who choose", () => {
     const at = (text: string) => addressRanges([{ metadata: {}, ...cidr(text) }])[0];
     const first = (text: string) =>
-      drawAddress(
+      pickFreeAddress(
         [at(text) as never],
         () => false,
         () => 0,
       );
     expect([first("10.0.0.0/16"), first("10.0.0.0/24"), first("10.0.0.0/28"), first("10.0.0.0/32")]).toEqual(["10.0.1.1", "10.0.0.17", "10.0.0.1", undefined]);
     const taken = (text: string): boolean => !["10.0.0.3"].includes(text);
-    expect(drawAddress([at("10.0.0.0/24") as never], taken, () => 0.99)).toBe("10.0.0.3");
+    expect(pickFreeAddress([at("10.0.0.0/24") as never], taken, () => 0.99)).toBe("10.0.0.3");
   });
 
   it("of the IPv4 networks only, each once", () => {

@@ -1,5 +1,5 @@
 import { decideBatch } from "../../storage/batch.js";
-import type { Decide, WriteDecision, WriteOutcome, ReadSet, Store, StoreView } from "../../storage/store.js";
+import type { DecideWrite, WriteDecision, WriteOutcome, ReadSet, Store, StoreView } from "../../storage/store.js";
 
 /** A store that decides every write twice on the same state, and stores the second decision. */
 export function decidingTwice(store: Store): Store {
@@ -27,7 +27,7 @@ export function committingLater(store: Store, decisions = { count: 0 }): Store {
       const outcome = await store.write(key, (_, draft) => {
         stale = hasChanged(read, (prefix) => store.list(prefix, { at: revision }), draft);
         const [own, ...along] = stale ? [] : [...changes].reverse();
-        for (const change of along.reverse()) draft.along(change.key, () => change.decision);
+        for (const change of along.reverse()) draft.alsoWrite(change.key, () => change.decision);
         return own?.decision ?? { action: "none" };
       });
       if (!stale) return outcome;
@@ -51,19 +51,19 @@ interface Change {
 }
 
 /** Decides on a view, and stores nothing. The write's own change comes last. */
-function decideOn(view: StoreView, revision: number, key: string, decide: Decide) {
+function decideOn(view: StoreView, revision: number, key: string, decide: DecideWrite) {
   let read: ReadSet = { keys: [], prefixes: [] };
   const changes: Change[] = [];
   const noted =
-    (at: string, inner: Decide): Decide =>
+    (at: string, inner: DecideWrite): DecideWrite =>
     (current, draft) => {
       read = draft.read;
-      const along = (other: string, then: Decide): void => draft.along(other, noted(other, then));
-      const decision = inner(current, { read, along, get: (k) => draft.get(k), list: (p) => draft.list(p) });
+      const along = (other: string, then: DecideWrite): void => draft.alsoWrite(other, noted(other, then));
+      const decision = inner(current, { read, alsoWrite: along, get: (k) => draft.get(k), list: (p) => draft.list(p) });
       changes.push({ key: at, decision });
       return decision;
     };
-  const { verdicts } = decideBatch([{ key, decide: noted(key, decide), resolve() {}, reject() {} }], view, revision);
+  const { outcomes: verdicts } = decideBatch([{ key, decide: noted(key, decide), resolve() {}, reject() {} }], view, revision);
   return { read, changes, verdict: verdicts[0] as { readonly outcome: WriteOutcome } | { readonly error: unknown } };
 }
 

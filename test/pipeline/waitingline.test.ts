@@ -1,10 +1,10 @@
 import { promisify } from "node:util";
 import { deflateRaw } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { WaitingLine } from "../../server/pipeline/waitingline.js";
+import { ExpiryQueue } from "../../server/pipeline/waitingline.js";
 
-const filled = (count: number): WaitingLine => {
-  const line = new WaitingLine();
+const filled = (count: number): ExpiryQueue => {
+  const line = new ExpiryQueue();
   for (let i = 0; i < count; i++) line.add({ key: `/${i}`, revision: i, due: 10 * i });
   return line;
 };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { PendingDecision } from "../../server/pipeline/deciding.js";
-import { WatchOrder } from "../../server/pipeline/watchorder.js";
+import { WatchConversionQueue } from "../../server/pipeline/watchorder.js";
 
 /** Lets everything run that is ready to. */
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
@@ -8,12 +8,12 @@ const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve)
 function watched() {
   const log: string[] = [];
   const pauses: (() => void)[] = [];
-  const order = new WatchOrder({
+  const order = new WatchConversionQueue({
     pause: (ms) => {
       log.push(`pause ${ms}`);
       return new Promise((resolve) => pauses.push(resolve));
     },
-    cutOff: () => void log.push("cut off"),
+    disconnect: () => void log.push("cut off"),
   });
   /** A step that needs one answer first. */
   const add = (name: string, answer: () => Promise<void> = async () => {}, bytes = 1): void => {

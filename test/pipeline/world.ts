@@ -1,6 +1,6 @@
 /** One cluster's pipeline over a store in memory: no wire, no controllers, time under control. */
 import { cloneJson } from "../../apimachinery/exact.js";
-import { seededRandom, uuidFrom } from "../../cluster/random.js";
+import { seededRandom, randomUuid } from "../../cluster/random.js";
 import { type ManualClock, manualClock } from "../../controllers/runtime/clock.js";
 import type { Kind } from "../../kinds/kind.js";
 import type { KubeObject } from "../../kinds/object.js";
@@ -63,7 +63,7 @@ export async function world(options: WorldOptions = {}): Promise<World> {
   const store = (options.store ?? decidingTwice)(openStore({ file: options.file ?? ":memory:" }));
   const random = seededRandom(options.seed ?? 1);
   const { authenticator = EVERYBODY_IS_ADMIN } = options;
-  const server = createApiServer({ store, clock, random, uid: () => uuidFrom(random), authenticator, ranges: options.ranges, admission: options.admission });
+  const server = createApiServer({ store, clock, random, uid: () => randomUuid(random), authenticator, ranges: options.ranges, admission: options.admission });
   const { services } = server;
   const warnings: string[] = [];
   const ctx = (changes: Partial<RequestContext> = {}): RequestContext => ({

@@ -1,6 +1,6 @@
 import { PassThrough, Writable } from "node:stream";
 import { describe, expect, it } from "vitest";
-import type { Nature } from "../../programs/container.js";
+import type { ProgramActivity } from "../../programs/container.js";
 import { cluster, execute, START } from "./containers.js";
 
 describe("containers", () => {
@@ -171,7 +171,7 @@ describe("containers", () => {
 
 describe("scripts in volumes", () => {
   const script = (text: string) => [{ path: "/scripts", source: { kind: "files", files: () => [{ path: "start.sh", content: text, mode: 0o755 }] } }] as const;
-  it.each<[Nature, string, string[]]>([
+  it.each<[ProgramActivity, string, string[]]>([
     ["acts", "#!/bin/sh\nexec redis-server --port 7000\n", ["/scripts/start.sh"]],
     ["acts", "#!/bin/bash\nexec redis-server\n", ["sh", "-c", "/scripts/start.sh 1"]],
     ["none", "#!/bin/sh\nexec no-such-server\n", ["/scripts/start.sh"]],
@@ -181,7 +181,7 @@ describe("scripts in volumes", () => {
     const { containers, start } = cluster();
     const image = "docker.io/library/redis:7";
     const mounts = script(text);
-    expect(containers.natureOf(image, command, undefined, { mounts: () => mounts })).toBe(nature);
+    expect(containers.classifyCommand(image, command, undefined, { mounts: () => mounts })).toBe(nature);
     const { container, out } = start({ image, command, mounts });
     await container.rest();
     expect(out.text).toContain(nature === "acts" ? "Ready to accept connections tcp\n" : "mockube simulates this container: ");
@@ -191,7 +191,7 @@ describe("scripts in volumes", () => {
 
 describe("what runs before anybody looks", () => {
   const { containers } = cluster();
-  it.each<[Nature, string, string[]?, string[]?]>([
+  it.each<[ProgramActivity, string, string[]?, string[]?]>([
     ["waits", "docker.io/library/nginx:1.27"],
     ["waits", "registry.k8s.io/pause:3.10"],
     ["waits", "docker.io/library/redis:7", ["docker-entrypoint.sh", "redis-server"]],
@@ -234,6 +234,6 @@ describe("what runs before anybody looks", () => {
     ["none", "docker.io/library/python:3.13", ["gunicorn"]],
     ["waits", "curlimages/curl", undefined, ["sleep", "infinity"]],
   ])("%s: %s %j %j", (nature, image, command, args) => {
-    expect(containers.natureOf(image, command, args, { places: [] })).toBe(nature);
+    expect(containers.classifyCommand(image, command, args, { places: [] })).toBe(nature);
   });
 });

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { type Cluster, type ClusterOptions, type Log, startCluster } from "../../cluster/index.js";
+import { type Cluster, type ClusterOptions, type Logger, startCluster } from "../../cluster/index.js";
 import { Api } from "../support/http.js";
 import { simulatedClock } from "./clock.js";
 import { emptyModel, type Model } from "./model.js";
@@ -65,7 +65,7 @@ export class World {
 
   #startCluster(): Promise<Cluster> {
     const ignore = (): void => {};
-    const log: Log = { debug: ignore, info: ignore, warn: ignore, error: (fields, message) => this.errors.push(`${message} ${JSON.stringify(fields)}`) };
+    const log: Logger = { debug: ignore, info: ignore, warn: ignore, error: (fields, message) => this.errors.push(`${message} ${JSON.stringify(fields)}`) };
     return startCluster({ ...this.#settings, state: this.#state, clock: this.clock, log });
   }
 

@@ -1,22 +1,22 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { describe, expect, it } from "vitest";
-import { type AuthenticationRequest, BadCredential, createAuthenticator, type KnowsRequest, type KnowsToken } from "../../server/auth/authenticator.js";
-import { ADMIN, ANONYMOUS, staticTokens } from "../../server/auth/tokens.js";
+import { type AuthenticationRequest, InvalidCredentialsError, createAuthenticator, type RequestAuthenticator, type TokenAuthenticator } from "../../server/auth/authenticator.js";
+import { ADMIN, ANONYMOUS, staticTokenAuthenticator } from "../../server/auth/tokens.js";
 
 const API = ["api"];
 const asking = (headers: IncomingHttpHeaders): AuthenticationRequest => ({ headers, socket: {} as AuthenticationRequest["socket"] });
 const as = (token: string) => asking({ authorization: `Bearer ${token}` });
-const table = staticTokens(new Map([["secret", ADMIN]]), API);
+const table = staticTokenAuthenticator(new Map([["secret", ADMIN]]), API);
 /** Knows `NAME@AUDIENCE`, refuses `old@…`, in its own time. */
-const signed: KnowsToken = async (token, wanted) => {
+const signed: TokenAuthenticator = async (token, wanted) => {
   const [name = "", audience] = token.split("@");
   if (!audience) return undefined;
-  if (name === "old") throw new BadCredential("token has expired");
+  if (name === "old") throw new InvalidCredentialsError("token has expired");
   return wanted.includes(audience) ? { user: { name, groups: ["signed"] }, audiences: [audience] } : undefined;
 };
 /** A connection's certificate, as a header. */
-const certificate: KnowsRequest = ({ headers }) => {
-  if (headers.from === "bad") throw new BadCredential("certificate signed by unknown authority");
+const certificate: RequestAuthenticator = ({ headers }) => {
+  if (headers.from === "bad") throw new InvalidCredentialsError("certificate signed by unknown authority");
   return headers.from ? { name: headers.from, groups: [] } : undefined;
 };
 const who = createAuthenticator({ audiences: API, requests: [certificate], tokens: [table, signed] });
@@ -72,7 +72,7 @@ describe("who asks", () => {
 
   it("all that is wrong is told", async () => {
     const refuse = (why: string) => () => {
-      throw new BadCredential(why);
+      throw new InvalidCredentialsError(why);
     };
     const strict = createAuthenticator({ audiences: API, tokens: [refuse("too old"), async () => refuse("too new")(), () => undefined] });
     await expect(strict.token("x", [])).rejects.toThrow("[invalid bearer token, too old, too new]");

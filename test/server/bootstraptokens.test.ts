@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { bootstrapTokens } from "../../server/auth/bootstraptokens.js";
+import { bootstrapTokenAuthenticator } from "../../server/auth/bootstraptokens.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const TOKEN = "07401b.f395accd246ae52d";
@@ -8,7 +8,7 @@ const DATA = { "token-id": "07401b", "token-secret": "f395accd246ae52d", "usage-
 function login(token: string, data: Record<string, string> = {}, more: object = {}, metadata: object = {}) {
   const encoded = Object.entries({ ...DATA, ...data }).map(([key, text]) => [key, Buffer.from(text).toString("base64")]);
   const secret = { type: "bootstrap.kubernetes.io/token", data: Object.fromEntries(encoded), metadata: { namespace: "kube-system", ...metadata }, ...more };
-  const knows = bootstrapTokens(
+  const knows = bootstrapTokenAuthenticator(
     (resource, namespace, name) => (`${resource}/${namespace}/${name}` === "secrets/kube-system/bootstrap-token-07401b" ? secret : undefined),
     ["api"],
     () => NOW,

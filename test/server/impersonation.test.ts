@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { type AuthorizationAttributes, type Authorizer, isPath } from "../../server/auth/authorizer.js";
-import { createImpersonation, wantedUser } from "../../server/auth/impersonation.js";
+import { type AuthorizationAttributes, type Authorizer, isNonResourceRequest } from "../../server/auth/authorizer.js";
+import { createImpersonation, parseImpersonatedUser } from "../../server/auth/impersonation.js";
 import { ApiError } from "../../server/errors.js";
 import type { UserInfo } from "../../server/pipeline/types.js";
 
 /** `impersonate users eve`, `impersonate:user-info authentication.k8s.io/userextras/scopes view`, `impersonate serviceaccounts till in shop`. */
 function text(a: AuthorizationAttributes): string {
-  if (isPath(a)) return `${a.verb} ${a.path}`;
+  if (isNonResourceRequest(a)) return `${a.verb} ${a.path}`;
   const what = [a.group, a.resource, a.subresource].filter(Boolean).join("/");
   return `${a.verb} ${what}${a.name && ` ${a.name}`}${a.namespace && ` in ${a.namespace}`}`;
 }
@@ -122,14 +122,14 @@ describe("impersonation: headers", () => {
       "impersonate-extra-a%2FB",
       "2",
     ];
-    expect(wantedUser(raw)).toEqual({ name: "eve", groups: ["a", "b"], extra: { "a/b": ["1", "2"] } });
-    expect(wantedUser(["impersonate-user", "eve", "impersonate-extra-50%", "x"])?.extra).toEqual({ "50%": ["x"] });
-    expect(wantedUser(["impersonate-user", "", "accept", "x"])).toBeUndefined();
-    expect(() => wantedUser(["impersonate-uid", "u"])).toThrow(
+    expect(parseImpersonatedUser(raw)).toEqual({ name: "eve", groups: ["a", "b"], extra: { "a/b": ["1", "2"] } });
+    expect(parseImpersonatedUser(["impersonate-user", "eve", "impersonate-extra-50%", "x"])?.extra).toEqual({ "50%": ["x"] });
+    expect(parseImpersonatedUser(["impersonate-user", "", "accept", "x"])).toBeUndefined();
+    expect(() => parseImpersonatedUser(["impersonate-uid", "u"])).toThrow(
       'requested &user.DefaultInfo{Name:"", UID:"u", Groups:[]string(nil), Extra:map[string][]string(nil)}',
     );
   });
   it("keys that mean something to JavaScript are keys", () => {
-    expect(Object.keys(wantedUser(["impersonate-user", "e", "impersonate-extra-__proto__", "x"])?.extra ?? {})).toEqual(["__proto__"]);
+    expect(Object.keys(parseImpersonatedUser(["impersonate-user", "e", "impersonate-extra-__proto__", "x"])?.extra ?? {})).toEqual(["__proto__"]);
   });
 });

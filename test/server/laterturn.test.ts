@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { inLaterTurn } from "../../server/laterturn.js";
+import { scheduleTask } from "../../server/laterturn.js";
 
 describe("work that can wait", () => {
   it("leaves room for others after each share, and keeps its order", async () => {
@@ -9,9 +9,9 @@ describe("work that can wait", () => {
       while (performance.now() < until);
       seen.push(name);
     };
-    for (const name of ["a", "b"]) inLaterTurn(busy(name));
+    for (const name of ["a", "b"]) scheduleTask(busy(name));
     setImmediate(() => seen.push("other"));
-    await new Promise<void>((resolve) => inLaterTurn(resolve));
+    await new Promise<void>((resolve) => scheduleTask(resolve));
     expect(seen).toEqual(["a", "other", "b"]);
   });
 });

@@ -3,7 +3,7 @@ import type { Kind } from "../../kinds/kind.js";
 import { KINDS } from "../../kinds/registry.js";
 import { structuralOf } from "../../kinds/apiextensions/structural.js";
 import type { JSONSchemaProps } from "../../kinds/schema/api/apiextensions.v1.js";
-import { documentsOf } from "../../server/http/openapi/documents.js";
+import { createOpenApiDocuments } from "../../server/http/openapi/documents.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: documents are walked as they come
 type Json = any;
@@ -39,7 +39,7 @@ const schema = {
 };
 
 function build(props?: JSONSchemaProps, selectable: Kind["selectable"] = {}): { v3: Json; v2: Json; names: readonly string[] } {
-  const documents = documentsOf([
+  const documents = createOpenApiDocuments([
     ...KINDS,
     { ...cronTab, schema: { ...cronTab.schema, structural: props && structuralOf(props) } as Kind["schema"], selectable },
   ]);

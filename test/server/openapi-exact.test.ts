@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { KINDS } from "../../kinds/registry.js";
 import { descriptions } from "../../kinds/schema/descriptions.js";
-import { documentsOf } from "../../server/http/openapi/documents.js";
+import { createOpenApiDocuments } from "../../server/http/openapi/documents.js";
 import { HASHES } from "../../server/http/openapi/hashes.js";
 
 /** How the SHA-512 of others of its documents begin. */
@@ -11,7 +11,7 @@ const CORE_PROTOBUF = "98C1BA4C4C639585";
 
 describe("openapi: every document is that of kube-apiserver, byte for byte", () => {
   // with texts of our own, nothing is taken as known
-  const documents = documentsOf(KINDS, { text: descriptions() });
+  const documents = createOpenApiDocuments(KINDS, { text: descriptions() });
   const hashOf = (bytes: Buffer): string => createHash("sha512").update(bytes).digest("hex").toUpperCase().slice(0, 16);
 
   it("v3, by which clients keep them", () => {

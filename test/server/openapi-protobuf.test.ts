@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { KINDS } from "../../kinds/registry.js";
 import { descriptions } from "../../kinds/schema/descriptions.js";
 import { facts } from "../../kinds/schema/index.js";
-import { documentsOf } from "../../server/http/openapi/documents.js";
+import { createOpenApiDocuments } from "../../server/http/openapi/documents.js";
 import { encode, yaml } from "../../server/http/openapi/protobuf/encode.js";
 import { V2_MESSAGES } from "../../server/http/openapi/protobuf/v2.js";
 import { V3_MESSAGES } from "../../server/http/openapi/protobuf/v3.js";
@@ -35,7 +35,7 @@ const only = (bytes: Buffer, ...path: number[]): Buffer => path.reduce((b, field
 const namesOf = (map: Buffer): string[] => (fieldsOf(map).get(1) ?? []).map((entry) => only(entry, 1).toString("utf8"));
 
 describe("openapi: protobuf", () => {
-  const documents = documentsOf(KINDS);
+  const documents = createOpenApiDocuments(KINDS);
 
   it("writes v2 as openapi.v2.Document: numbers and nesting", () => {
     const schema = { $ref: "#/definitions/A", type: "string", required: ["x"], enum: ["on", ""], "x-kubernetes-list-map-keys": ["a b"] };

@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { ALL_VERBS, type Kind } from "../../kinds/kind.js";
 import { KINDS } from "../../kinds/registry.js";
-import { type Documents, documentsOf } from "../../server/http/openapi/documents.js";
+import { type OpenApiDocuments, createOpenApiDocuments } from "../../server/http/openapi/documents.js";
 import type { OpenApiDocument } from "../../server/http/openapi/model.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: documents are walked as they come
 type Json = any;
 
-const documents = documentsOf(KINDS, { text: { definition: () => undefined, field: () => undefined, parameter: () => undefined } });
+const documents = createOpenApiDocuments(KINDS, { text: { definition: () => undefined, field: () => undefined, parameter: () => undefined } });
 const parse = (json: Buffer): OpenApiDocument => JSON.parse(json.toString("utf8")) as OpenApiDocument;
 const gvOf = (kind: Kind): string => (kind.group ? `apis/${kind.group}/${kind.version}` : `api/${kind.version}`);
-const v3 = (name: string, from: Documents = documents): Json => parse(from.v3(name)!.json);
+const v3 = (name: string, from: OpenApiDocuments = documents): Json => parse(from.v3(name)!.json);
 const v2: Json = parse(documents.v2().json);
 const at = (kind: Kind): string => `/${gvOf(kind)}/${kind.namespaced ? "namespaces/{namespace}/" : ""}${kind.resource}`;
 
@@ -170,7 +170,7 @@ describe("openapi: descriptions", () => {
       field: (name: string, field: string) => (name.endsWith("StatefulSetSpec") && field === "replicas" ? "How many." : undefined),
       parameter: (options: string, name: string) => `${options} ${name}`,
     };
-    const doc = v3("apis/apps/v1", documentsOf(KINDS, { text }));
+    const doc = v3("apis/apps/v1", createOpenApiDocuments(KINDS, { text }));
     const spec = doc.components.schemas["io.k8s.api.apps.v1.StatefulSetSpec"];
     expect(spec.description).toBe("A spec.");
     expect(spec.properties.replicas.description).toBe("How many.");

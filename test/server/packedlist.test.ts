@@ -1,20 +1,20 @@
 import { buffer } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
-import { gzipOf, packedPart, storedPart } from "../../server/http/gzipparts.js";
-import { isLonger, joinList, type ListParts, packList, streamList } from "../../server/http/packedlist.js";
+import { joinGzipParts, compressPart, storedPart } from "../../server/http/gzipparts.js";
+import { exceedsSize, joinList, type ListParts, compressList, streamList } from "../../server/http/packedlist.js";
 import type { KeyValue } from "../../storage/store.js";
 
 describe("gzip out of parts", () => {
   it("is one member that says what its parts say, one after the other", async () => {
     const texts = ["head", "", "a".repeat(100_000), "\u{1f600}é", JSON.stringify({ some: "json" }).repeat(5000)].map((text) => Buffer.from(text));
-    const parts = await Promise.all(texts.map(packedPart));
-    const stream = gzipOf([storedPart(Buffer.from("first")), ...parts, storedPart(Buffer.from("last"), true)]);
+    const parts = await Promise.all(texts.map(compressPart));
+    const stream = joinGzipParts([storedPart(Buffer.from("first")), ...parts, storedPart(Buffer.from("last"), true)]);
     // gunzip checks length and CRC, and would stop at the end of a first member
     expect(gunzipSync(stream).toString()).toBe(`first${Buffer.concat(texts)}last`);
     expect(stream.indexOf(Buffer.from([0x1f, 0x8b, 8]), 1)).toBe(-1);
   });
-  it("may hold nothing", () => expect(gunzipSync(gzipOf([storedPart(Buffer.alloc(0), true)]))).toHaveLength(0));
+  it("may hold nothing", () => expect(gunzipSync(joinGzipParts([storedPart(Buffer.alloc(0), true)]))).toHaveLength(0));
 });
 
 describe("long lists, compressed", () => {
@@ -40,13 +40,13 @@ describe("long lists, compressed", () => {
 
   it.each([0, 1, 2, 63, 257, 1000])("%i items unpack to the list as it is", async (count) => {
     const list = listOf(entries.slice(0, count));
-    expect(gunzipSync(await packList(list)).equals(joinList(list))).toBe(true);
+    expect(gunzipSync(await compressList(list)).equals(joinList(list))).toBe(true);
     expect(String(await buffer(streamList(list)))).toBe(String(joinList(list)));
   });
   it("with nothing between the items too", async () => {
     const fresh = Array.from({ length: 200 }, (_, i) => entry(i));
     const list = listOf(fresh, [], "");
-    expect(gunzipSync(await packList(list)).equals(joinList(list))).toBe(true);
+    expect(gunzipSync(await compressList(list)).equals(joinList(list))).toBe(true);
     expect(String(await buffer(streamList(list)))).toBe(String(joinList(list)));
   });
   it("are made as they are read, where the client cannot unpack them", async () => {
@@ -59,26 +59,26 @@ describe("long lists, compressed", () => {
     expect((await buffer(streamList(listOf(large)))).equals(joinList(listOf(large)))).toBe(true);
   });
   it("look again only at what lies beside a change", async () => {
-    await packList(listOf(entries));
+    await compressList(listOf(entries));
     const again: KeyValue[] = [];
-    await packList(listOf(entries, again));
+    await compressList(listOf(entries, again));
     expect(again).toEqual([]);
     const changed = entries.with(500, entry(500, 5000));
     const seen: KeyValue[] = [];
     const list = listOf(changed, seen);
-    const packed = await packList(list);
+    const packed = await compressList(list);
     expect(seen.length).toBeGreaterThan(0);
     expect(seen.length).toBeLessThanOrEqual(256);
     expect(gunzipSync(packed).equals(joinList(list))).toBe(true);
     const fewer = changed.toSpliced(100, 1);
     const rest: KeyValue[] = [];
-    expect(gunzipSync(await packList(listOf(fewer, rest))).equals(joinList(listOf(fewer)))).toBe(true);
+    expect(gunzipSync(await compressList(listOf(fewer, rest))).equals(joinList(listOf(fewer)))).toBe(true);
     expect(rest.length).toBeLessThanOrEqual(512);
   });
   it("are measured no further than they must be", () => {
     const seen: KeyValue[] = [];
-    expect(isLonger(listOf(entries, seen), 500)).toBe(true);
+    expect(exceedsSize(listOf(entries, seen), 500)).toBe(true);
     expect(seen.length).toBeLessThan(20);
-    expect(isLonger(listOf(entries), 1e6)).toBe(false);
+    expect(exceedsSize(listOf(entries), 1e6)).toBe(false);
   });
 });

@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { seededRandom } from "../../cluster/random.js";
 import { parseCertificateRequest } from "../../kinds/certificates/request.js";
 import { context, element, oid, sequence, set } from "../../kinds/certificates/write.js";
-import { type Certificates, makeCertificates } from "../../server/auth/ca.js";
+import { type Certificates, generateCertificates } from "../../server/auth/ca.js";
 import { signRequest } from "../../server/auth/sign.js";
 import { attribute, requestFor, STRING_TYPES, type StringType, stringValue } from "../kinds/certificates/build.js";
 import { EC, ED25519, pem, SERVING } from "../kinds/certificates/samples.js";
@@ -17,7 +17,7 @@ const at = (ms: number): number => (NOW + ms) / 1000;
 describe("certificates of the cluster's own authority", () => {
   let all: Certificates;
   beforeAll(async () => {
-    all = await makeCertificates(["localhost"], ["127.0.0.1"], NOW);
+    all = await generateCertificates(["localhost"], ["127.0.0.1"], NOW);
   });
   const signed = async (request: string, usages: string[], seconds: number) =>
     new X509Certificate(Buffer.from(await signRequest(all.ca, request, { usages, seconds, now: NOW }), "base64"));
@@ -80,7 +80,7 @@ describe("what is signed is what was checked", () => {
   }
 
   it("for 100 subjects of all string types, in the eyes of another reader of certificates", async () => {
-    const { ca } = await makeCertificates([], [], NOW);
+    const { ca } = await generateCertificates([], [], NOW);
     for (let i = 0; i < 100; i++) {
       const { rdns, seen } = anySubject();
       const request = requestFor(rdns);
@@ -97,7 +97,7 @@ describe("what is signed is what was checked", () => {
   });
 
   it("alternative names too, and nothing else that was asked for", async () => {
-    const { ca } = await makeCertificates([], [], NOW);
+    const { ca } = await generateCertificates([], [], NOW);
     const mapped = Buffer.from("00000000000000000000ffff0a000001", "hex");
     const names = [
       context(7, mapped),
@@ -119,7 +119,7 @@ describe("what is signed is what was checked", () => {
   });
 
   it("and what is not signed with its own key is not signed at all", async () => {
-    const { ca } = await makeCertificates([], [], NOW);
+    const { ca } = await generateCertificates([], [], NOW);
     const forged = Buffer.from(
       Buffer.from(requestFor([]), "base64")
         .toString()

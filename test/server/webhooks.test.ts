@@ -1,13 +1,13 @@
 import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { makeCertificates } from "../../server/auth/ca.js";
-import { programsOf } from "../../cluster/services.js";
+import { generateCertificates } from "../../server/auth/ca.js";
+import { parseServiceOverrides } from "../../cluster/services.js";
 import { goError } from "../../server/webhooks/goerrors.js";
-import { nameFault } from "../../server/webhooks/names.js";
-import { createWebhookClient, SimulatedService, type WebhookAddress } from "../../server/webhooks/post.js";
+import { verifyHostname } from "../../server/webhooks/names.js";
+import { createWebhookClient, SimulatedServiceError, type WebhookAddress } from "../../server/webhooks/post.js";
 import { SERVED_AT } from "../../server/webhooks/programs.js";
-import { findServices, type ServiceRouting } from "../../server/webhooks/services.js";
+import { createServiceResolver, type ServiceRouting } from "../../server/webhooks/services.js";
 import { world } from "../pipeline/world.js";
 import { httpProxy } from "../support/proxy.js";
 import { type Hook, type Webhook, webhook } from "../support/webhook.js";
@@ -22,7 +22,7 @@ describe("webhooks are asked as upstream asks them", () => {
   let hook: Webhook;
   let answer: Hook = () => ({});
   beforeAll(async () => {
-    const certificates = await makeCertificates(["localhost", "hook.own.svc"], ["127.0.0.1"], Date.now());
+    const certificates = await generateCertificates(["localhost", "hook.own.svc"], ["127.0.0.1"], Date.now());
     hook = await webhook((body, request, response) => answer(body, request, response), 0, certificates);
   });
   afterAll(async () => {
@@ -161,7 +161,7 @@ describe("webhooks are asked as upstream asks them", () => {
     ["10.0.0.1", "DNS:a", "x509: cannot validate certificate for 10.0.0.1 because it doesn't contain any IP SANs"],
     ["10.0.0.1", "IP Address:10.0.0.2", "x509: certificate is valid for 10.0.0.2, not 10.0.0.1"],
   ])("%s with a certificate for %j", (host, subjectaltname, expected) => {
-    expect(nameFault(host, subjectaltname, "hook")).toBe(expected);
+    expect(verifyHostname(host, subjectaltname, "hook")).toBe(expected);
   });
 });
 
@@ -169,12 +169,12 @@ describe("services with simulated pods", () => {
   /** What comes of looking for a service of the world, and the warning for whoever asked. */
   async function finder(reach?: ServiceRouting) {
     const made = await world();
-    const find = findServices(made.store, reach);
+    const find = createServiceResolver(made.store, reach);
     const said = (name: string, port = 443): unknown => {
       try {
         return find("default", name, port);
       } catch (error) {
-        return error instanceof SimulatedService ? [error.message, error.warning] : (error as Error).message;
+        return error instanceof SimulatedServiceError ? [error.message, error.warning] : (error as Error).message;
       }
     };
     return { ...made, said };
@@ -217,7 +217,7 @@ describe("services with simulated pods", () => {
   });
 
   it("lead nowhere outside where the cluster is closed", async () => {
-    const { create, said } = await finder({ isClosed: true, programs: programsOf({ "known.default": "127.0.0.1:9443" }) });
+    const { create, said } = await finder({ isClosed: true, programs: parseServiceOverrides({ "known.default": "127.0.0.1:9443" }) });
     const spec = { ports: [{ port: 443 }] };
     const { clusterIP } = (await create("services/near", { metadata: { annotations: { [SERVED_AT]: "127.0.0.1:1" } }, spec })).spec;
     await create("services/away", { spec: { type: "ExternalName", externalName: "hook.example.com" } });
@@ -234,7 +234,7 @@ describe("services with simulated pods", () => {
     client.close();
   });
   it("are programs where somebody has named some", async () => {
-    const programs = programsOf({ "hook.default": "127.0.0.1:9443", "hook.default:80": "[::1]:9080" });
+    const programs = parseServiceOverrides({ "hook.default": "127.0.0.1:9443", "hook.default:80": "[::1]:9080" });
     const { create, said } = await finder({ programs });
     const served = (at: string) => ({
       metadata: { annotations: { [SERVED_AT]: at } },
@@ -262,13 +262,13 @@ describe("services with simulated pods", () => {
       `"${address}" is no address of a program: write HOST:PORT, such as 127.0.0.1:9443`,
     ]),
   ])("%s cannot be at %s", (name, address, expected) => {
-    expect(() => programsOf({ [name as string]: address as string })).toThrow(expected as string);
+    expect(() => parseServiceOverrides({ [name as string]: address as string })).toThrow(expected as string);
   });
 });
 
 describe("webhooks behind a proxy", () => {
   it("are asked through it where a URL says where they are, not where a service does", async () => {
-    const certificates = await makeCertificates(["hook.example", "hook.own.svc"], ["127.0.0.1"], Date.now());
+    const certificates = await generateCertificates(["hook.example", "hook.own.svc"], ["127.0.0.1"], Date.now());
     const hook = await webhook(() => "yes", 0, certificates);
     const [plain, secure] = [await httpProxy(() => hook.port), await httpProxy(() => hook.port, { tls: certificates.server })];
     const refusing = await httpProxy(() => hook.port, { refusal: "HTTP/1.1 407 Proxy Authentication Required" });

@@ -5,8 +5,8 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ALTERNATIVE_NAMES, writeNames } from "../../kinds/certificates/names.js";
-import { type Certificates, type KeyAndCert, makeCertificates } from "../../server/auth/ca.js";
-import { createWebhookClient, UnusableAddress } from "../../server/webhooks/post.js";
+import { type Certificates, type KeyAndCert, generateCertificates } from "../../server/auth/ca.js";
+import { createWebhookClient, WebhookConfigError } from "../../server/webhooks/post.js";
 import { authority, issue } from "../support/pki.js";
 
 const YEAR = 365 * 24 * 3600_000;
@@ -79,8 +79,8 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
   };
 
   beforeAll(async () => {
-    good = await makeCertificates(["localhost"], ["127.0.0.1"], Date.now());
-    other = await makeCertificates(["example.com"], ["10.0.0.1"], Date.now());
+    good = await generateCertificates(["localhost"], ["127.0.0.1"], Date.now());
+    other = await generateCertificates(["example.com"], ["10.0.0.1"], Date.now());
     port = await safely(good.server);
   });
   afterAll(async () => {
@@ -122,8 +122,8 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
   });
 
   it("certificates are judged in Go's order and words", async () => {
-    const old = await makeCertificates([], ["10.0.0.1"], Date.now() - 11 * YEAR);
-    const young = await makeCertificates([], ["127.0.0.1"], Date.now() + YEAR);
+    const old = await generateCertificates([], ["10.0.0.1"], Date.now() - 11 * YEAR);
+    const young = await generateCertificates([], ["127.0.0.1"], Date.now() + YEAR);
     const [alone, unnamed] = [selfSigned("CN=hook", true), selfSigned("CN=127.0.0.1", false)];
     const aloneAt = await safely(alone);
     const made = `"x509: ECDSA verification failure" while trying to verify candidate authority certificate "mockube-ca"`;
@@ -159,7 +159,7 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
 
   it("a bundle without certificates leaves nobody to ask", async () => {
     const failure = await client.post({ url: "https://127.0.0.1:1", caBundle: base64("no PEM") }, "{}", 1).catch((error: unknown) => error);
-    expect(failure).toBeInstanceOf(UnusableAddress);
+    expect(failure).toBeInstanceOf(WebhookConfigError);
     expect((failure as Error).message).toBe("unable to load root certificates: unable to parse bytes as PEM block");
   });
 
@@ -179,7 +179,7 @@ describe("webhooks that misbehave get the errors of kube-apiserver", () => {
   });
 
   it("HTTP/2 is for webhooks on this machine that speak nothing else", async () => {
-    const { key, cert } = makeCertificates(["hook.default.svc"], ["127.0.0.1"], Date.now()).server;
+    const { key, cert } = generateCertificates(["hook.default.svc"], ["127.0.0.1"], Date.now()).server;
     const modern = createSecureServer({ key, cert, allowHTTP1: false }, (request, response) => {
       if (request.url.startsWith("/wait")) response.write("{");
       else if (!request.url.startsWith("/hang")) response.end(`${request.method} ${request.url}`);

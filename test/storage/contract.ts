@@ -141,7 +141,7 @@ export function storeContract(name: string, open: () => Store): void {
         const seen: unknown[] = [];
         const counted = (key: string) =>
           store.write(key, (_, draft) => {
-            draft.along("/n", (current) => ({ action: "put", encode: (revision) => ({ bytes: Buffer.from(`${text(current)?.split("@")[0]}+@${revision}`) }) }));
+            draft.alsoWrite("/n", (current) => ({ action: "put", encode: (revision) => ({ bytes: Buffer.from(`${text(current)?.split("@")[0]}+@${revision}`) }) }));
             seen.push(text(draft.get("/n")), text(store.get("/n")));
             return { action: "put", encode: (revision) => ({ bytes: Buffer.from(`v@${revision}`) }) };
           });
@@ -156,7 +156,7 @@ export function storeContract(name: string, open: () => Store): void {
         await store.write("/a", (_, draft) => {
           draft.get("/b");
           draft.list("/p/");
-          draft.along("/c", () => ({ action: "none" }));
+          draft.alsoWrite("/c", () => ({ action: "none" }));
           expect(draft.read).toEqual({ keys: ["/a", "/b", "/c"], prefixes: ["/p/"] });
           return { action: "none" };
         });
@@ -169,7 +169,7 @@ export function storeContract(name: string, open: () => Store): void {
         const seen: string[][] = [];
         const look = (key: string, action: "put" | "delete") =>
           store.write(key, (_, draft) => {
-            draft.along("/p/e", () => ({ action: "put", encode: () => ({ bytes: Buffer.from("along") }) }));
+            draft.alsoWrite("/p/e", () => ({ action: "put", encode: () => ({ bytes: Buffer.from("along") }) }));
             seen.push(draft.list("/p/").entries.map((entry) => `${entry.key} ${text(entry)}`));
             return { action, encode: () => ({ bytes: Buffer.from(action) }) };
           });
@@ -185,21 +185,21 @@ export function storeContract(name: string, open: () => Store): void {
         const along = { action: "put", encode: () => ({ bytes: Buffer.from("along") }) } as const;
         const results = await Promise.allSettled([
           store.write("/a", (_, draft) => {
-            draft.along("/n", () => along);
+            draft.alsoWrite("/n", () => along);
             throw new Error("conflict");
           }),
           store.write("/b", (_, draft) => {
-            draft.along("/n", () => along);
+            draft.alsoWrite("/n", () => along);
             return { action: "none" };
           }),
           store.write("/c", (_, draft) => {
-            draft.along("/n", () => {
+            draft.alsoWrite("/n", () => {
               throw new Error("exceeded");
             });
             return along;
           }),
           store.write("/d", (_, draft) => {
-            draft.along("/n", () => ({ action: "none" }));
+            draft.alsoWrite("/n", () => ({ action: "none" }));
             return along;
           }),
         ]);

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { openStore } from "../../storage/index.js";
-import { type DriverCandidate, chooseDriver, codeOf, type Database } from "../../storage/sqlite/driver.js";
+import { type DriverCandidate, chooseDriver, sqliteErrorCode, type Database } from "../../storage/sqlite/driver.js";
 import { findDrivers } from "./drivers.js";
 import { contents, put, remove, scratch } from "./helpers.js";
 
@@ -58,7 +58,7 @@ describe.each(drivers)("SQLite as $name has it", (sqlite) => {
       db = sqlite.open(folder.path("."));
       db.exec("SELECT * FROM sqlite_schema");
     } catch (error) {
-      expect(codeOf(error)).toBe("SQLITE_CANTOPEN");
+      expect(sqliteErrorCode(error)).toBe("SQLITE_CANTOPEN");
     }
     expect(db).toBeUndefined();
   });

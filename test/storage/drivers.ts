@@ -1,5 +1,5 @@
-import { type BuiltIn, openBuiltIn } from "../../storage/sqlite/builtin.js";
-import { type DriverCandidate, candidates, chooseDriver, codeOf, type Database, type SqliteDriver, driver } from "../../storage/sqlite/driver.js";
+import { type NodeSqlite, openNodeSqlite } from "../../storage/sqlite/builtin.js";
+import { type DriverCandidate, candidates, chooseDriver, sqliteErrorCode, type Database, type SqliteDriver, driver } from "../../storage/sqlite/driver.js";
 
 const NUMBERS: Readonly<Record<string, number>> = {
   SQLITE_ERROR: 1,
@@ -15,14 +15,14 @@ function numbered<T>(work: () => T): T {
   try {
     return work();
   } catch (error) {
-    const code = codeOf(error);
+    const code = sqliteErrorCode(error);
     if (code === undefined) throw error;
     throw Object.assign(new Error((error as Error).message), { code: "ERR_SQLITE_ERROR", errcode: NUMBERS[code] ?? 0 });
   }
 }
 
 /** With the manners of node:sqlite in Node 22.13, for a Node that has none: rows are objects, and bytes are no Buffer. */
-const imitated: BuiltIn = {
+const imitated: NodeSqlite = {
   DatabaseSync: class {
     readonly #db: Database;
     constructor(file: string) {
@@ -52,7 +52,7 @@ const imitated: BuiltIn = {
     }
   },
 };
-const imitation: DriverCandidate = { name: "node:sqlite", find: () => (file) => openBuiltIn(imitated, file) };
+const imitation: DriverCandidate = { name: "node:sqlite", find: () => (file) => openNodeSqlite(imitated, file) };
 
 const known = [...candidates, ...(process.getBuiltinModule?.("node:sqlite") ? [] : [imitation])];
 

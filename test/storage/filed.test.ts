@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from "vitest";
 import { CompactedError, openStore, type Store } from "../../storage/index.js";
-import { FiledEntries } from "../../storage/sqlite/filed.js";
+import { DiskEntries } from "../../storage/sqlite/filed.js";
 import { findDrivers } from "./drivers.js";
 import { contents, put, record, remove, scratch, text } from "./helpers.js";
 
@@ -56,7 +56,7 @@ describe("storage: what is seldom read, after a restart", () => {
 
     const store = openStore({ file, sqlite, seldomRead: "/events/", readAtOnce: 100 });
     const [old, other] = [store.get(keys[2]), store.get(keys[4])];
-    expect(old?.isFiled).toBe(true);
+    expect(old?.isOnDisk).toBe(true);
     expect(store.get(keys[2])).toBe(old);
     expect(all(store)).toBe(before);
     const written = await put(store, keys[2], "new");
@@ -75,7 +75,7 @@ describe("storage: what is seldom read, after a restart", () => {
     const texts = keys.map((key) => text(first.get(key)));
     await first.close();
     const store = openStore({ file });
-    expect([store.get(keys[0])?.isFiled, store.get(keys[11])?.isFiled]).toEqual([false, true]);
+    expect([store.get(keys[0])?.isOnDisk, store.get(keys[11])?.isOnDisk]).toEqual([false, true]);
     const fork = store.fork();
     await store.close();
     expect(keys.every((key, i) => text(fork.get(key)) === texts[i])).toBe(true);
@@ -113,7 +113,7 @@ describe("storage: what is seldom read, after a restart", () => {
   });
 
   it("cannot be read for longer than history lasts", () => {
-    const entries = new FiledEntries({ read: () => undefined });
+    const entries = new DiskEntries({ read: () => undefined });
     expect(() => entries.at(entries.add(5))).toThrow(CompactedError);
   });
 });

@@ -2,14 +2,14 @@ import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../cluster/random.js";
 import { StoredEntry } from "../../storage/entry.js";
 import { KeyIndex } from "../../storage/keyspace.js";
-import { FiledEntries } from "../../storage/sqlite/filed.js";
-import { UnreadKeys } from "../../storage/unreadkeys.js";
+import { DiskEntries } from "../../storage/sqlite/filed.js";
+import { LazyKeyRange } from "../../storage/unreadkeys.js";
 
 const EVENTS = "/registry/events/";
 const keyAt = (i: number): string => `${EVENTS}${10_000 + i}`;
 
 function filed(key: string, revision: number): StoredEntry {
-  const pack = new FiledEntries({ read: () => ({ created: 1, bytes: Buffer.from(key) }) });
+  const pack = new DiskEntries({ read: () => ({ created: 1, bytes: Buffer.from(key) }) });
   return new StoredEntry(key, revision, 0, { pack, place: pack.add(revision), seldomRead: true });
 }
 
@@ -20,7 +20,7 @@ function unreadIndex(firstRevision: number): { index: KeyIndex; revisions: Map<s
   const pieces = [0, 1, 2].map((piece) => {
     const entries = Array.from({ length: 500 }, (_, i) => filed(keyAt(piece * 1000 + 2 * i), firstRevision + piece * 500 + i));
     for (const { key, revision } of entries) revisions.set(key, revision);
-    return new UnreadKeys(entries.length, keyAt(piece * 1000 + 999), () => {
+    return new LazyKeyRange(entries.length, keyAt(piece * 1000 + 999), () => {
       reads.push(piece);
       return entries;
     });
@@ -70,7 +70,7 @@ describe.each([
             index.delete(key);
             revisions.delete(key);
           },
-          () => index.packed(10_000),
+          () => index.notePacked(10_000),
         ];
         uses[below(uses.length)]();
       }

@@ -44,8 +44,8 @@ describe("storage: bytes and parsed form of one entry", () => {
     const { store, made, write } = await filled(10_000);
     const { entries } = store.list("/");
     // those who write are not kept waiting by it
-    expect(entries.every((entry) => (entry as StoredEntry).isOpen)).toBe(true);
-    await waitFor(() => expect((entries[1500] as StoredEntry).isOpen).toBe(false));
+    expect(entries.every((entry) => (entry as StoredEntry).isShrinkable)).toBe(true);
+    await waitFor(() => expect((entries[1500] as StoredEntry).isShrinkable).toBe(false));
     expect(contents(entries)).toEqual(entries.map(({ key }, i) => `${key}=first@${i + 2}${KILOBYTE}`));
     expect(made()).toBeGreaterThan(1500);
     const fork = store.fork();

@@ -3,14 +3,14 @@ import { shareParts } from "../../server/pipeline/share.js";
 import { StoredEntry } from "../../storage/entry.js";
 import { ChangeEvent } from "../../storage/event.js";
 import { openStore } from "../../storage/index.js";
-import { OpenEntries } from "../../storage/openentries.js";
+import { EntryShrinker } from "../../storage/openentries.js";
 
 const FORM = { text: (memo: unknown) => JSON.stringify(memo), share: shareParts };
 const labelsOf = (entry: StoredEntry): unknown => (entry.memo as { labels: unknown }).labels;
 
 /** Open entries just above their limit, which wait for a pause. `searches` counts their searches for entries to close. */
-function waitingForPause(): { readonly open: OpenEntries; searches: number } {
-  const waiting = { open: new OpenEntries(100), searches: 0 };
+function waitingForPause(): { readonly open: EntryShrinker; searches: number } {
+  const waiting = { open: new EntryShrinker(100), searches: 0 };
   const memo = "x".repeat(150);
   const entry = new StoredEntry("/registry/pods/a", 2, 2, { bytes: JSON.stringify(memo), memo, form: FORM });
   waiting.open.take([new ChangeEvent("put", entry, undefined)], () => {
@@ -41,7 +41,7 @@ describe("storage: open entries", () => {
   });
 
   it("are closed one commit after their own once many have been closed, and keep their bytes", async () => {
-    const open = new OpenEntries(100, 3);
+    const open = new EntryShrinker(100, 3);
     const live: StoredEntry[] = [];
     const commit = (): StoredEntry => {
       const memo = { name: `pod-${live.length}`, labels: { app: "web" } };
@@ -51,13 +51,13 @@ describe("storage: open entries", () => {
       return entry;
     };
     const [first] = [commit(), commit()];
-    expect(first.isOpen).toBe(true);
+    expect(first.isShrinkable).toBe(true);
     for (let i = 0; i < 20; i++) commit();
-    await vi.waitFor(() => expect(first.isOpen).toBe(false), { interval: 1, timeout: 60_000 });
+    await vi.waitFor(() => expect(first.isShrinkable).toBe(false), { interval: 1, timeout: 60_000 });
     const [a, b, c] = [commit(), commit(), commit()];
-    expect([a, b, c].map(({ isOpen }) => isOpen)).toEqual([false, false, true]);
+    expect([a, b, c].map(({ isShrinkable: isOpen }) => isOpen)).toEqual([false, false, true]);
     expect(labelsOf(b)).toBe(labelsOf(a));
-    b.forget();
+    b.dropParsed();
     expect(b.bytes.toString()).toBe('{"name":"pod-23","labels":{"app":"web"}}');
   });
 });

@@ -1,5 +1,5 @@
 import { APPLICATION_ID } from "../../storage/sqlite/schema.js";
-import { codeOf, driver } from "../../storage/sqlite/driver.js";
+import { sqliteErrorCode, driver } from "../../storage/sqlite/driver.js";
 
 // Another process, for the file named on the command line. "read": says how that goes. "newer": leaves what a mockube of later does when it is killed.
 const [file, what] = process.argv.slice(2);
@@ -9,7 +9,7 @@ if (what === "read") {
     db.prepare("SELECT 1 FROM log").pluck().get();
     console.log("open");
   } catch (error) {
-    console.log(codeOf(error));
+    console.log(sqliteErrorCode(error));
   }
 } else {
   db.exec(

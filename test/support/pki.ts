@@ -2,7 +2,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
 import { bitString, element, oid, sequence, set, TRUE, unsigned } from "../../kinds/certificates/write.js";
 import type { KeyAndCert } from "../../server/auth/ca.js";
-import { type CertificateExtension, issuerOf, writeCertificate } from "../../server/auth/certificate.js";
+import { type CertificateExtension, parseIssuer, writeCertificate } from "../../server/auth/certificate.js";
 
 const TYPES: Readonly<Record<string, string>> = { CN: "2.5.4.3", O: "2.5.4.10", OU: "2.5.4.11", UID: "1.3.6.1.4.1.57683.2" };
 const PURPOSES: Readonly<Record<string, string>> = { client: "1.3.6.1.5.5.7.3.2", server: "1.3.6.1.5.5.7.3.1", any: "2.5.29.37.0", other: "1.2.3.4" };
@@ -41,7 +41,7 @@ export function issue(name: string, terms: Terms = {}, by?: KeyAndCert): KeyAndC
   const { publicKey, privateKey } = keysOf(terms.key);
   const key = privateKey.export({ type: "pkcs8", format: "pem" }) as string;
   const subject = nameOf(name);
-  const issuer = by ? issuerOf(by) : { name: subject };
+  const issuer = by ? parseIssuer(by) : { name: subject };
   const path = typeof authority === "number" ? [unsigned(Buffer.from([authority]))] : [];
   const der = writeCertificate(by?.key ?? key, issuer.name, {
     serial: Buffer.from([1]),

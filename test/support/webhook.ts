@@ -1,7 +1,7 @@
 import { createServer, type Server } from "node:https";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { makeCertificates } from "../../server/auth/ca.js";
+import { generateCertificates } from "../../server/auth/ca.js";
 
 /** Handles a webhook's requests. The returned value is sent as JSON; undefined means that the hook has answered itself, or does not answer. */
 export type Hook = (body: unknown, request: IncomingMessage, response: ServerResponse) => unknown;
@@ -15,8 +15,8 @@ export interface Webhook {
 }
 
 /** An HTTPS server on loopback with its own certificate authority. */
-export async function webhook(hook: Hook, port = 0, certificates?: Awaited<ReturnType<typeof makeCertificates>>): Promise<Webhook> {
-  const { ca, server: own } = certificates ?? (await makeCertificates(["localhost"], ["127.0.0.1"], Date.now()));
+export async function webhook(hook: Hook, port = 0, certificates?: Awaited<ReturnType<typeof generateCertificates>>): Promise<Webhook> {
+  const { ca, server: own } = certificates ?? (await generateCertificates(["localhost"], ["127.0.0.1"], Date.now()));
   const server = createServer({ key: own.key, cert: own.cert }, (request, response) => {
     const parts: Buffer[] = [];
     request.on("data", (part: Buffer) => parts.push(part));

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { startApp } from "../../ui/app.js";
 import type { Actions } from "../../ui/actions.js";
 import { Film, type FilmChange } from "../../ui/film/film.js";
-import { type Glimpse, keyOfGlimpse, type PodGlimpse } from "../../ui/film/glimpse.js";
+import { type ObjectSummary, summaryKey, type PodSummary } from "../../ui/film/glimpse.js";
 import { Markdown } from "../../ui/lab/markdown.js";
 import type { LabCourse } from "../../ui/lab/state.js";
 import { PageRefusal, type PageApi } from "../../ui/server.js";
@@ -12,7 +12,7 @@ import { Details } from "../../ui/views/details.js";
 import { en } from "../../ui/words/en.js";
 import { openBrowser, readAloud } from "./browser.js";
 
-const pod = (name: string, owner?: string): PodGlimpse => ({
+const pod = (name: string, owner?: string): PodSummary => ({
   kind: "Pod",
   namespace: "default",
   name,
@@ -22,7 +22,7 @@ const pod = (name: string, owner?: string): PodGlimpse => ({
   claims: [],
   owner,
 });
-const front: Glimpse = { kind: "Deployment", namespace: "default", name: "front", wanted: 3, ready: 3 };
+const front: ObjectSummary = { kind: "Deployment", namespace: "default", name: "front", wanted: 3, ready: 3 };
 const EVENT = { kind: "Event", namespace: "default", reason: "Odd", count: 1, last: 0 } as const;
 const COURSE: LabCourse = { title: "Pods", intro: "", step: 0, begun: 1, steps: 2, now: { title: "One", text: "Do it." }, terminal: false, language: "en" };
 
@@ -34,7 +34,7 @@ class FakeServer implements PageApi {
   readonly asked: string[] = [];
   followers = 0;
   #tell: ((line: string) => void) | undefined;
-  constructor(readonly scene: readonly Glimpse[]) {}
+  constructor(readonly scene: readonly ObjectSummary[]) {}
 
   ask<T>(path: string): Promise<T> {
     this.asked.push(path);
@@ -53,7 +53,7 @@ class FakeServer implements PageApi {
     }
     this.followers++;
     try {
-      yield JSON.stringify({ at: 0, scene: this.scene.map((one) => [keyOfGlimpse(one), one]), changes: [] });
+      yield JSON.stringify({ at: 0, scene: this.scene.map((one) => [summaryKey(one), one]), changes: [] });
       for (;;)
         yield await new Promise<string>((resolve, reject) => {
           this.#tell = resolve;
@@ -81,7 +81,7 @@ beforeEach(() => {
 });
 afterEach(() => end.abort());
 
-const open = (...scene: Glimpse[]): FakeServer => {
+const open = (...scene: ObjectSummary[]): FakeServer => {
   const server = new FakeServer(scene);
   startApp(page, server, end.signal);
   return server;
@@ -164,7 +164,7 @@ describe("the page", () => {
     expect(page.querySelectorAll(".sheet .tip")).toHaveLength(1);
   });
   it("says why a new revision does not come, although all pods are there", async () => {
-    const server = open(front, pod("front-new", keyOfGlimpse(front)));
+    const server = open(front, pod("front-new", summaryKey(front)));
     const cause = { because: "its image is missing", unblocks: "it is there", sentence: "front-new is not Ready: its image is missing", below: [] };
     const sentence = `deployment front has 1 of 3 pods updated: 3 must be (RollingUpdate). ${cause.sentence}`;
     server.answers.set("/mockube/why?object=deployment", { reasons: [{ because: "3 must be", rule: "RollingUpdate", sentence, below: [cause] }], text: "" });
@@ -175,7 +175,7 @@ describe("the page", () => {
   it("goes back to what was before the first change, and to now", async () => {
     const server = open(front);
     await shown("front Deployment");
-    await server.tell({ at: 1000, key: keyOfGlimpse(front) });
+    await server.tell({ at: 1000, key: summaryKey(front) });
     await shown("No pods.");
     one<HTMLInputElement>(".time input").value = "0";
     one(".time input").dispatchEvent(new Event("input"));
@@ -226,7 +226,7 @@ describe("the page", () => {
       document.dispatchEvent(new Event("visibilitychange"));
       await vi.waitFor(() => expect(server.followers).toBe(followers), SOON);
     }
-    await server.tell({ at: 1000, key: keyOfGlimpse(front) });
+    await server.tell({ at: 1000, key: summaryKey(front) });
     await shown("No pods.");
   });
   it("the arrow keys go through many pods, and the tab key goes past them", async () => {
@@ -346,7 +346,7 @@ describe("the text of a lab", () => {
 
 describe("what comes from objects and labs", () => {
   it("stays text, and leads only to the page's own server", async () => {
-    const event = (about: string, message: string): Glimpse => ({ ...EVENT, name: message, about, message });
+    const event = (about: string, message: string): ObjectSummary => ({ ...EVENT, name: message, about, message });
     const server = open(event("constructor/default/..", "<img src=x>"), event("__proto__//", "//elsewhere.example"), { ...front, namespace: "__proto__" });
     await shown("Odd");
     expect(readAloud(page)).toMatch(/Odd \/\/elsewhere\.example\n.* Odd <img src=x>/);

@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { type Glimpse, keyOf, keyOfGlimpse, namedBy, type PodGlimpse } from "../../ui/film/glimpse.js";
+import { type ObjectSummary, keyOf, summaryKey, parseSummaryKey, type PodSummary } from "../../ui/film/glimpse.js";
 import { belongingTo } from "../../ui/picture/belonging.js";
 import { ingressesIn } from "../../ui/picture/ingresses.js";
 import { relationsOf } from "../../ui/picture/relations.js";
 import { volumesIn } from "../../ui/picture/volumes.js";
 
-const sceneOf = (...all: Glimpse[]) => new Map(all.map((one) => [keyOfGlimpse(one), one]));
+const sceneOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
 const everywhere = () => true;
 const named = (name: string) => ({ namespace: "default", name });
 const claimKey = (name: string): string => keyOf("PersistentVolumeClaim", "default", name);
 
-const pod = (name: string, node: string, claims: string[], owner?: string): PodGlimpse => ({
+const pod = (name: string, node: string, claims: string[], owner?: string): PodSummary => ({
   ...named(name),
   kind: "Pod",
   status: "Running",
@@ -20,31 +20,31 @@ const pod = (name: string, node: string, claims: string[], owner?: string): PodG
   claims,
   owner,
 });
-const claim = (name: string, volume?: string, more: object = {}): Glimpse => ({
+const claim = (name: string, volume?: string, more: object = {}): ObjectSummary => ({
   ...named(name),
   kind: "PersistentVolumeClaim",
   status: volume ? "Bound" : "Pending",
   volume,
   ...more,
 });
-const volume = (name: string, status: string, claimed?: string): Glimpse => ({
+const volume = (name: string, status: string, claimed?: string): ObjectSummary => ({
   kind: "PersistentVolume",
   namespace: "",
   name,
   status,
   ...(claimed ? { claim: claimKey(claimed) } : {}),
 });
-const service = (name: string): Glimpse => ({ ...named(name), kind: "Service", type: "ClusterIP", ports: [] });
-const slice = (of: string, ...pods: string[]): Glimpse => ({
+const service = (name: string): ObjectSummary => ({ ...named(name), kind: "Service", type: "ClusterIP", ports: [] });
+const slice = (of: string, ...pods: string[]): ObjectSummary => ({
   ...named(`${of}-x`),
   kind: "EndpointSlice",
   service: of,
   answers: pods.map((one) => ({ address: "10.1.0.1", pod: one, ready: true })),
 });
-const node = (name: string): Glimpse => ({ kind: "Node", namespace: "", name, ready: true });
+const node = (name: string): ObjectSummary => ({ kind: "Node", namespace: "", name, ready: true });
 
 describe("the picture of volumes", () => {
-  const classes: Glimpse[] = [
+  const classes: ObjectSummary[] = [
     { kind: "StorageClass", namespace: "", name: "late", waitsForPod: true },
     { kind: "StorageClass", namespace: "", name: "soon" },
   ];
@@ -88,7 +88,7 @@ describe("the picture of volumes", () => {
 
 describe("the picture of Ingresses", () => {
   it("says where each host and path leads, and what is not there", () => {
-    const shop: Glimpse = {
+    const shop: ObjectSummary = {
       ...named("shop"),
       kind: "Ingress",
       routes: [{ from: "shop.example/", service: "web", port: 80 }, { from: "shop.example/cart", service: "cart", port: "http" }, { from: "*" }],
@@ -103,11 +103,11 @@ describe("the picture of Ingresses", () => {
 });
 
 describe("what belongs to an object", () => {
-  const web: Glimpse = { ...named("web"), kind: "StatefulSet", wanted: 2, ready: 2, claims: ["www"] };
+  const web: ObjectSummary = { ...named("web"), kind: "StatefulSet", wanted: 2, ready: 2, claims: ["www"] };
   const scene = sceneOf(
     web,
-    pod("web-0", "a", ["www-web-0"], keyOfGlimpse(web)),
-    pod("web-1", "b", ["www-web-1"], keyOfGlimpse(web)),
+    pod("web-0", "a", ["www-web-0"], summaryKey(web)),
+    pod("web-1", "b", ["www-web-1"], summaryKey(web)),
     pod("other", "a", []),
     pod("early", "c", ["missing"]),
     ...[0, 1, 2].flatMap((i) => [claim(`www-web-${i}`, `pv-${i}`), volume(`pv-${i}`, "Bound", `www-web-${i}`)]),
@@ -122,7 +122,7 @@ describe("what belongs to an object", () => {
   );
   const namesOf = (key: string): string =>
     [...belongingTo(scene, key)]
-      .map((one) => namedBy(one).name)
+      .map((one) => parseSummaryKey(one).name)
       .sort()
       .join(" ");
 
@@ -134,7 +134,7 @@ describe("what belongs to an object", () => {
     ["a node, with all that it runs", "Node//a", "a door front other other pv-0 web web-0 www-web-0"],
     [
       "a StatefulSet, with the claims of pods that it no longer has",
-      keyOfGlimpse(web),
+      summaryKey(web),
       "a b door front pv-0 pv-1 pv-2 web web-0 web-1 www-web-0 www-web-1 www-web-2",
     ],
     ["a claim without a pod", claimKey("www-web-2"), "pv-2 web www-web-2"],
@@ -143,29 +143,29 @@ describe("what belongs to an object", () => {
     ["an object that the page does not draw", "Secret/default/x", ""],
   ])("is found for %s", (_, key, names) => expect(namesOf(key)).toBe(names));
 
-  const policy: Glimpse = {
+  const policy: ObjectSummary = {
     ...named("limit"),
     kind: "NetworkPolicy",
     pods: { matchLabels: { app: "db" } },
     ingress: [{ from: [{ podSelector: { matchLabels: { app: "api" } } }], ports: [] }],
   };
-  const [db, api] = ["db", "api"].map((app): Glimpse => ({ ...named(app), kind: "Deployment", wanted: 1, ready: 1, labels: { app } })) as [Glimpse, Glimpse];
+  const [db, api] = ["db", "api"].map((app): ObjectSummary => ({ ...named(app), kind: "Deployment", wanted: 1, ready: 1, labels: { app } })) as [ObjectSummary, ObjectSummary];
   const limited = new Map([
     ...scene,
-    ...sceneOf(policy, db, api, ...[db, api].map((one) => ({ ...pod(`${one.name}-x`, "b", [], keyOfGlimpse(one)), labels: { app: one.name } }))),
+    ...sceneOf(policy, db, api, ...[db, api].map((one) => ({ ...pod(`${one.name}-x`, "b", [], summaryKey(one)), labels: { app: one.name } }))),
   ]);
   it.each([
     ["a pod", "Pod/default/web-0", "managedBy web; runsOn a; reachedThrough door front; storesIn pv-0 www-web-0"],
-    ["a StatefulSet", keyOfGlimpse(web), "manages web-0 web-1; runsOn a b; reachedThrough door front; storesIn pv-0 pv-1 pv-2 www-web-0 www-web-1 www-web-2"],
+    ["a StatefulSet", summaryKey(web), "manages web-0 web-1; runsOn a b; reachedThrough door front; storesIn pv-0 pv-1 pv-2 www-web-0 www-web-1 www-web-2"],
     ["a Service", "Service/default/other", "leadsTo a other"],
     ["a claim", claimKey("www-web-2"), "usedBy web; storesIn pv-2"],
     ["a volume", "PersistentVolume//pv-2", "usedBy web www-web-2"],
-    ["a workload that a policy protects", keyOfGlimpse(db), "manages db-x; runsOn b; reachedThrough limit"],
-    ["a workload that a policy lets through", keyOfGlimpse(api), "manages api-x; runsOn b; leadsTo limit"],
-    ["a policy", keyOfGlimpse(policy), "leadsTo b db db-x; usedBy api"],
+    ["a workload that a policy protects", summaryKey(db), "manages db-x; runsOn b; reachedThrough limit"],
+    ["a workload that a policy lets through", summaryKey(api), "manages api-x; runsOn b; leadsTo limit"],
+    ["a policy", summaryKey(policy), "leadsTo b db db-x; usedBy api"],
   ])("says how it belongs to %s", (_, key, told) => {
     const others = [...belongingTo(limited, key)].filter((one) => one !== key).sort();
-    const nameOf = (one: string): string => namedBy(one).name;
+    const nameOf = (one: string): string => parseSummaryKey(one).name;
     expect(
       relationsOf(limited, key, others)
         .map(([relation, keys]) => [relation, ...keys.map(nameOf).sort()].join(" "))

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { type FilmChange, Film } from "../../ui/film/film.js";
-import type { NodeGlimpse } from "../../ui/film/glimpse.js";
+import type { NodeObjectSummary } from "../../ui/film/glimpse.js";
 import { momentsOf } from "../../ui/film/moments.js";
 
-const node = (name: string, ready = true): NodeGlimpse => ({ kind: "Node", namespace: "", name, ready });
-const change = (at: number, name: string, now?: NodeGlimpse): FilmChange => ({ at, key: `Node//${name}`, now });
+const node = (name: string, ready = true): NodeObjectSummary => ({ kind: "Node", namespace: "", name, ready });
+const change = (at: number, name: string, now?: NodeObjectSummary): FilmChange => ({ at, key: `Node//${name}`, now });
 const names = (scene: ReadonlyMap<string, { name: string }>): string => [...scene.values()].map(({ name }) => name).join(" ");
 
 describe("a film of what has happened", () => {

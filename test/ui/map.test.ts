@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { type Glimpse, keyOf, keyOfGlimpse, type PodGlimpse, type PolicyGlimpse } from "../../ui/film/glimpse.js";
+import { type ObjectSummary, keyOf, summaryKey, type PodSummary, type PolicySummary } from "../../ui/film/glimpse.js";
 import type { ShownReason } from "../../ui/film/told.js";
 import { belongingTo } from "../../ui/picture/belonging.js";
 import { mapsOf } from "../../ui/picture/map/map.js";
 import { pictureOf } from "../../ui/picture/picture.js";
 import { policiesIn } from "../../ui/picture/policies.js";
 
-const sceneOf = (...all: Glimpse[]) => new Map(all.map((one) => [keyOfGlimpse(one), one]));
+const sceneOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
 const everywhere = () => true;
 const named = (name: string) => ({ namespace: "default", name });
-const pod = (name: string, more: Partial<PodGlimpse> = {}): PodGlimpse => ({
+const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
   ...named(name),
   kind: "Pod",
   status: "Running",
@@ -19,16 +19,16 @@ const pod = (name: string, more: Partial<PodGlimpse> = {}): PodGlimpse => ({
   claims: [],
   ...more,
 });
-const claim = (name: string): Glimpse => ({ ...named(name), kind: "PersistentVolumeClaim", status: "Bound", volume: `pv-${name}` });
-const node = (name: string): Glimpse => ({ kind: "Node", namespace: "", name, ready: true });
-const service = (name: string, ...pods: string[]): Glimpse[] => [
+const claim = (name: string): ObjectSummary => ({ ...named(name), kind: "PersistentVolumeClaim", status: "Bound", volume: `pv-${name}` });
+const node = (name: string): ObjectSummary => ({ kind: "Node", namespace: "", name, ready: true });
+const service = (name: string, ...pods: string[]): ObjectSummary[] => [
   { ...named(name), kind: "Service", type: "ClusterIP", ports: [] },
   { ...named(`${name}-x`), kind: "EndpointSlice", service: name, answers: pods.map((one) => ({ address: "10.1.0.1", pod: one, ready: one !== "late" })) },
 ];
-const SET: Glimpse = { ...named("db"), kind: "StatefulSet", wanted: 2, ready: 2, claims: ["data"] };
-const ofSet = (i: number): PodGlimpse => pod(`db-${i}`, { owner: keyOfGlimpse(SET), claims: [`data-db-${i}`], node: `node-${i}` });
+const SET: ObjectSummary = { ...named("db"), kind: "StatefulSet", wanted: 2, ready: 2, claims: ["data"] };
+const ofSet = (i: number): PodSummary => pod(`db-${i}`, { owner: summaryKey(SET), claims: [`data-db-${i}`], node: `node-${i}` });
 const NOTHING = { waits: new Map<string, ShownReason>(), turned: new Set<string>() };
-const mapOf = (...all: Glimpse[]) => {
+const mapOf = (...all: ObjectSummary[]) => {
   const { columns, maps } = mapsOf({ picture: pictureOf(sceneOf(...all), everywhere), ...NOTHING });
   expect(maps).toHaveLength(1);
   return { columns, ...(maps[0] as (typeof maps)[number]) };
@@ -42,7 +42,7 @@ const linesOf = ({ tracks }: DrawnMap): string[] =>
 
 describe("the map of a namespace", () => {
   it("leads from the Ingress to the volumes, and leaves out columns without content", () => {
-    const door: Glimpse = { ...named("door"), kind: "Ingress", routes: [{ from: "*/", service: "front" }] };
+    const door: ObjectSummary = { ...named("door"), kind: "Ingress", routes: [{ from: "*/", service: "front" }] };
     const whole = mapOf(
       door,
       ...service("front", "db-0", "db-1"),
@@ -82,7 +82,7 @@ describe("the map of a namespace", () => {
     expect(linesOf(map)).toContain("db-2 data-db-2 silent");
   });
   it("marks the way to a pod that does not answer, and has no Service that leads out of the cluster", () => {
-    const outside: Glimpse[] = [
+    const outside: ObjectSummary[] = [
       { ...named("kubernetes"), kind: "Service", type: "ClusterIP", ports: [] },
       { ...named("kubernetes"), kind: "EndpointSlice", service: "kubernetes", answers: [{ address: "172.18.0.1", ready: true }] },
     ];
@@ -91,9 +91,9 @@ describe("the map of a namespace", () => {
     expect(map.cards.services).toHaveLength(1);
   });
   it("separates the ReplicaSets of a rollout", () => {
-    const shop: Glimpse = { ...named("shop"), kind: "Deployment", wanted: 2, ready: 2 };
-    const sets = ["old", "new"].map((name): Glimpse => ({ ...named(`shop-${name}`), kind: "ReplicaSet", ready: 1, owner: keyOfGlimpse(shop) }));
-    const map = mapOf(shop, ...sets, ...sets.map((set) => pod(`${set.name}-x`, { owner: keyOfGlimpse(set) })));
+    const shop: ObjectSummary = { ...named("shop"), kind: "Deployment", wanted: 2, ready: 2 };
+    const sets = ["old", "new"].map((name): ObjectSummary => ({ ...named(`shop-${name}`), kind: "ReplicaSet", ready: 1, owner: summaryKey(shop) }));
+    const map = mapOf(shop, ...sets, ...sets.map((set) => pod(`${set.name}-x`, { owner: summaryKey(set) })));
     expect(map.groups.map(({ sections }) => sections.map(({ key }) => key))).toEqual([["ReplicaSet/default/shop-new", "ReplicaSet/default/shop-old"]]);
   });
   it("folds many pods, until the user unfolds them", () => {
@@ -103,16 +103,16 @@ describe("the map of a namespace", () => {
     expect(folded.height).toBeLessThan(20);
     expect(linesOf(folded)).toEqual(["db db claims", "db claims db claims volumes"].sort());
     expect(folded.cards.claims.map((card) => card.folded?.length)).toEqual([50]);
-    const turned = new Set([keyOfGlimpse(SET)]);
+    const turned = new Set([summaryKey(SET)]);
     const [unfolded] = mapsOf({ picture: pictureOf(sceneOf(...all), everywhere), waits: new Map(), turned }).maps;
     expect(unfolded?.cards.claims).toHaveLength(50);
   });
   it("says which workload a broken pod holds up, but not that a complete one keeps an old failure", () => {
-    const [broken, done] = [named("broken"), named("done")].map((name): Glimpse => ({ ...name, kind: "Job", wanted: 1, ready: name.name === "done" ? 1 : 0 }));
+    const [broken, done] = [named("broken"), named("done")].map((name): ObjectSummary => ({ ...name, kind: "Job", wanted: 1, ready: name.name === "done" ? 1 : 0 }));
     const error = { ready: false, ended: true, status: "Error" } as const;
     const map = mapOf(
-      broken as Glimpse,
-      done as Glimpse,
+      broken as ObjectSummary,
+      done as ObjectSummary,
       pod("broken-x", { ...error, owner: "Job/default/broken" }),
       pod("done-x", { ...error, owner: "Job/default/done" }),
       pod("done-y", { ...error, status: "Completed", owner: "Job/default/done" }),
@@ -127,15 +127,15 @@ describe("the map of a namespace", () => {
   it("begins with what the first Ingress leads to, then has what this reaches, also while pods are gone", () => {
     const app = (name: string) => ({ matchLabels: { app: name } });
     const names = ["alone", "api", "cart", "db", "web"];
-    const workloads = names.map((name): Glimpse => ({ ...named(name), kind: name === "db" ? "StatefulSet" : "Deployment", ready: 1, labels: { app: name } }));
-    const services = names.slice(1).map((name): Glimpse => ({ ...named(name), kind: "Service", type: "ClusterIP", ports: [], selector: { app: name } }));
+    const workloads = names.map((name): ObjectSummary => ({ ...named(name), kind: name === "db" ? "StatefulSet" : "Deployment", ready: 1, labels: { app: name } }));
+    const services = names.slice(1).map((name): ObjectSummary => ({ ...named(name), kind: "Service", type: "ClusterIP", ports: [], selector: { app: name } }));
     const routes = ["web", "api"].map((one) => ({ from: one, service: one }));
-    const rest: Glimpse[] = [
+    const rest: ObjectSummary[] = [
       { ...named("door"), kind: "Ingress", routes },
       { ...named("limit"), kind: "NetworkPolicy", pods: app("db"), ingress: [{ from: [{ podSelector: app("api") }], ports: [] }] },
     ];
-    const pods = names.map((name) => pod(`${name}-0`, { owner: keyOfGlimpse(workloads[names.indexOf(name)] as Glimpse), labels: { app: name } }));
-    const slices = names.slice(1).flatMap((name) => service(name, `${name}-0`)[1] as Glimpse);
+    const pods = names.map((name) => pod(`${name}-0`, { owner: summaryKey(workloads[names.indexOf(name)] as ObjectSummary), labels: { app: name } }));
+    const slices = names.slice(1).flatMap((name) => service(name, `${name}-0`)[1] as ObjectSummary);
     const inOrder = ["web", "api", "db", "cart", "alone"];
     const full = mapOf(...workloads, ...services, ...rest, ...pods, ...slices);
     expect(full.groups.map(({ group }) => group.name)).toEqual(inOrder);
@@ -160,7 +160,7 @@ describe("the map of a namespace", () => {
 });
 
 describe("NetworkPolicies", () => {
-  const to = (pods: object, ingress: PolicyGlimpse["ingress"]): PolicyGlimpse => ({ ...named("limit"), kind: "NetworkPolicy", pods, ingress });
+  const to = (pods: object, ingress: PolicySummary["ingress"]): PolicySummary => ({ ...named("limit"), kind: "NetworkPolicy", pods, ingress });
   const home = { kind: "Namespace", namespace: "", name: "default", labels: { team: "a" } } as const;
   const scene = sceneOf(
     home,
@@ -172,8 +172,8 @@ describe("NetworkPolicies", () => {
       namespace: "other",
     },
   );
-  const found = (policy: PolicyGlimpse) => {
-    const [picture] = policiesIn(new Map([...scene, [keyOfGlimpse(policy), policy]]), everywhere);
+  const found = (policy: PolicySummary) => {
+    const [picture] = policiesIn(new Map([...scene, [summaryKey(policy), policy]]), everywhere);
     return { pods: [...(picture?.pods ?? [])].map((key) => key.split("/")[2]), sources: picture?.sources, isOpen: picture?.isOpen };
   };
   const app = (name: string) => ({ matchLabels: { app: name } });
@@ -187,7 +187,7 @@ describe("NetworkPolicies", () => {
     ["DoesNotExist", { matchExpressions: [{ key: "tier", operator: "DoesNotExist" }] }, ["db"]],
   ])("select pods of their namespace with %s", (_, pods, names) => expect(found(to(pods, [])).pods).toEqual(names));
 
-  it.each<[string, PolicyGlimpse["ingress"], string[] | undefined, boolean]>([
+  it.each<[string, PolicySummary["ingress"], string[] | undefined, boolean]>([
     ["no connection", [], [], false],
     ["all connections", [{ ports: [] }], [], true],
     ["pods", [{ from: [{ podSelector: app("api") }], ports: ["80/TCP"] }], ["api 80/TCP"], false],
@@ -204,8 +204,8 @@ describe("NetworkPolicies", () => {
 
   it("belong to the pods that they select", () => {
     const policy = to(app("db"), []);
-    const all = new Map([...scene, [keyOfGlimpse(policy), policy]]);
-    expect([...belongingTo(all, keyOfGlimpse(policy))].sort()).toEqual(["NetworkPolicy/default/limit", "Node//node-0", "Pod/default/db"]);
-    expect(belongingTo(all, keyOf("Pod", "default", "db")).has(keyOfGlimpse(policy))).toBe(true);
+    const all = new Map([...scene, [summaryKey(policy), policy]]);
+    expect([...belongingTo(all, summaryKey(policy))].sort()).toEqual(["NetworkPolicy/default/limit", "Node//node-0", "Pod/default/db"]);
+    expect(belongingTo(all, keyOf("Pod", "default", "db")).has(summaryKey(policy))).toBe(true);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Glimpse, keyOfGlimpse, type PodGlimpse, type WorkloadGlimpse } from "../../ui/film/glimpse.js";
+import { type ObjectSummary, summaryKey, type PodSummary, type WorkloadSummary } from "../../ui/film/glimpse.js";
 import { machinesOf } from "../../ui/picture/nodes.js";
 import { lookOf } from "../../ui/picture/pods.js";
 import { type ReasonSummary, summarizeReasons } from "../../ui/picture/reasons.js";
@@ -7,10 +7,10 @@ import { answeringIn, podAt } from "../../ui/picture/services.js";
 import { groupsOf, waitingIn } from "../../ui/picture/workloads.js";
 import { en } from "../../ui/words/en.js";
 
-const sceneOf = (...all: Glimpse[]) => new Map(all.map((one) => [keyOfGlimpse(one), one]));
+const sceneOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
 const everywhere = () => true;
 
-const pod = (name: string, more: Partial<PodGlimpse> = {}): PodGlimpse => ({
+const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
   kind: "Pod",
   namespace: "default",
   name,
@@ -20,20 +20,20 @@ const pod = (name: string, more: Partial<PodGlimpse> = {}): PodGlimpse => ({
   claims: [],
   ...more,
 });
-const workload = (kind: WorkloadGlimpse["kind"], name: string, more: Partial<WorkloadGlimpse> = {}): WorkloadGlimpse => ({
+const workload = (kind: WorkloadSummary["kind"], name: string, more: Partial<WorkloadSummary> = {}): WorkloadSummary => ({
   kind,
   namespace: "default",
   name,
   ready: 0,
   ...more,
 });
-const claim = (name: string): Glimpse => ({ kind: "PersistentVolumeClaim", namespace: "default", name, status: "Bound" });
+const claim = (name: string): ObjectSummary => ({ kind: "PersistentVolumeClaim", namespace: "default", name, status: "Bound" });
 /** `web: web-0 ready, web-1 missing`. */
-const drawn = (...all: Glimpse[]): string[] =>
+const drawn = (...all: ObjectSummary[]): string[] =>
   groupsOf(sceneOf(...all), everywhere).map(({ name, slots }) => `${name}: ${slots.map((slot) => `${slot.name} ${slot.look}`).join(", ")}`);
 
 describe("the picture of workloads", () => {
-  it.each<[string, Partial<PodGlimpse>]>([
+  it.each<[string, Partial<PodSummary>]>([
     ["ready", {}],
     ["starting", { ready: false, status: "ContainerCreating" }],
     ["starting", { ready: false, status: "Running" }],
@@ -47,7 +47,7 @@ describe("the picture of workloads", () => {
 
   it("a StatefulSet has a place for each pod, in the order in which they come, and knows what is kept", () => {
     const web = workload("StatefulSet", "web", { wanted: 12, ready: 1, first: 0, claims: ["www"] });
-    const own = { owner: keyOfGlimpse(web) };
+    const own = { owner: summaryKey(web) };
     const [group] = groupsOf(
       sceneOf(
         pod("web-10", own),
@@ -72,15 +72,15 @@ describe("the picture of workloads", () => {
   });
   it("shows pods with who they belong to in the end", () => {
     const shop = workload("Deployment", "shop", { wanted: 2 });
-    const set = workload("ReplicaSet", "shop-1", { wanted: 2, owner: keyOfGlimpse(shop) });
-    expect(drawn(shop, set, pod("shop-1-b", { owner: keyOfGlimpse(set) }), pod("shop-1-a", { owner: keyOfGlimpse(set) }), pod("alone"))).toEqual([
+    const set = workload("ReplicaSet", "shop-1", { wanted: 2, owner: summaryKey(shop) });
+    expect(drawn(shop, set, pod("shop-1-b", { owner: summaryKey(set) }), pod("shop-1-a", { owner: summaryKey(set) }), pod("alone"))).toEqual([
       "shop: shop-1-a ready, shop-1-b ready",
       ": alone ready",
     ]);
   });
   it("shows a workload whose own owner is of a kind that it does not know", () => {
     const set = workload("StatefulSet", "db", { wanted: 1, owner: "Database/default/db" });
-    expect(drawn(set, pod("db-0", { owner: keyOfGlimpse(set) }), pod("job", { owner: "Database/default/db" }))).toEqual(["db: db-0 ready", "db: job ready"]);
+    expect(drawn(set, pod("db-0", { owner: summaryKey(set) }), pod("job", { owner: "Database/default/db" }))).toEqual(["db: db-0 ready", "db: job ready"]);
   });
   it("ends with objects that own each other", () => {
     const [a, b] = [workload("Job", "a", { owner: "Job/default/b" }), workload("Job", "b", { owner: "Job/default/a" })];
@@ -99,8 +99,8 @@ describe("the picture of nodes and Services", () => {
     expect(machinesOf(scene, everywhere).map(({ name, pods }) => `${name}: ${pods.map((one) => one.name)}`)).toEqual(["n1: ", "n2: b", ": c"]);
   });
   it("shows who answers, and whose address it is", () => {
-    const service: Glimpse = { kind: "Service", namespace: "default", name: "web", type: "ClusterIP", ports: ["80/TCP"] };
-    const slice: Glimpse = {
+    const service: ObjectSummary = { kind: "Service", namespace: "default", name: "web", type: "ClusterIP", ports: ["80/TCP"] };
+    const slice: ObjectSummary = {
       kind: "EndpointSlice",
       namespace: "default",
       name: "web-x",
@@ -125,9 +125,9 @@ describe("what is waited for", () => {
     ];
     const scene = sceneOf(
       ...[done, short, stuck],
-      pod("a-1", { owner: keyOfGlimpse(done) }),
-      pod("c-1", { owner: keyOfGlimpse(stuck) }),
-      pod("c-2", { owner: keyOfGlimpse(stuck), ready: false, status: "ErrImagePull" }),
+      pod("a-1", { owner: summaryKey(done) }),
+      pod("c-1", { owner: summaryKey(stuck) }),
+      pod("c-2", { owner: summaryKey(stuck), ready: false, status: "ErrImagePull" }),
       pod("alone", { ready: false, status: "Pending" }),
       pod("fine"),
     );

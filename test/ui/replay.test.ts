@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { Film, type FilmChange } from "../../ui/film/film.js";
-import { type Glimpse, keyOfGlimpse, type PodGlimpse } from "../../ui/film/glimpse.js";
+import { type ObjectSummary, summaryKey, type PodSummary } from "../../ui/film/glimpse.js";
 import { lastSeries } from "../../ui/film/moments.js";
 import { playerOf } from "../../ui/film/player.js";
 import { reasonsAt, toldAt, withTold } from "../../ui/film/told.js";
@@ -10,7 +10,7 @@ import type { PageState } from "../../ui/state.js";
 import { en } from "../../ui/words/en.js";
 
 const named = (name: string) => ({ namespace: "default", name });
-const pod = (name: string, more: Partial<PodGlimpse> = {}): PodGlimpse => ({
+const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
   ...named(name),
   kind: "Pod",
   status: "Running",
@@ -19,22 +19,22 @@ const pod = (name: string, more: Partial<PodGlimpse> = {}): PodGlimpse => ({
   claims: [],
   ...more,
 });
-const at = (time: number, one: Glimpse): FilmChange => ({ at: time, key: keyOfGlimpse(one), now: one });
+const at = (time: number, one: ObjectSummary): FilmChange => ({ at: time, key: summaryKey(one), now: one });
 const everywhere = () => true;
 
 describe("what happened at a moment", () => {
   const set = { ...named("web"), kind: "StatefulSet", wanted: 2 } as const;
-  const slice = (...pods: string[]): Glimpse => ({
+  const slice = (...pods: string[]): ObjectSummary => ({
     ...named("web-x"),
     kind: "EndpointSlice",
     service: "web",
     answers: pods.map((one) => ({ address: "10.1.0.1", pod: one, ready: true })),
   });
-  const event: Glimpse = { ...named("e"), kind: "Event", about: "", reason: "Killing", message: "Stopping container", count: 1, last: 20 };
+  const event: ObjectSummary = { ...named("e"), kind: "Event", about: "", reason: "Killing", message: "Stopping container", count: 1, last: 20 };
   const start = [pod("a"), pod("b"), { ...set, ready: 2 }, slice("a", "b")] as const;
   const film = new Film({
     at: 0,
-    scene: start.map((one) => [keyOfGlimpse(one), one]),
+    scene: start.map((one) => [summaryKey(one), one]),
     changes: [
       // an address is nothing to see
       at(10, pod("a", { ip: "10.1.0.1" })),
@@ -103,7 +103,7 @@ describe("a replay", () => {
 
 describe("the reasons of the past", () => {
   const starting = pod("web", { ready: false, status: "ContainerCreating" });
-  const sceneWith = (one: PodGlimpse) => new Map<string, Glimpse>([[keyOfGlimpse(one), one]]);
+  const sceneWith = (one: PodSummary) => new Map<string, ObjectSummary>([[summaryKey(one), one]]);
   const reason = (sentence: string) =>
     waitReason(
       { reasons: [{ about: { kind: "Pod", ...named("web") }, because: "it starts.", sentence, below: [] }], text: "" },

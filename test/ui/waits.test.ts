@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { type Glimpse, keyOfGlimpse } from "../../ui/film/glimpse.js";
+import { type ObjectSummary, summaryKey } from "../../ui/film/glimpse.js";
 import type { WaitReasons } from "../../ui/film/told.js";
 import type { PageApi } from "../../ui/server.js";
 import { lookForWaits } from "../../ui/waits.js";
@@ -12,15 +12,15 @@ it.each([
   ["a cause that passes by itself is not", { what: "next try" }, false],
 ])("%s", async (_, next, isStuck) => {
   vi.useFakeTimers();
-  const web: Glimpse = { kind: "Deployment", namespace: "default", name: "web", wanted: 1, ready: 0 };
+  const web: ObjectSummary = { kind: "Deployment", namespace: "default", name: "web", wanted: 1, ready: 0 };
   const cause = { because: "0/3 nodes are available", sentence: "web-1 is not scheduled: 0/3 nodes are available", next, below: [] };
   const server = { ask: async () => ({ reasons: [cause], text: "" }) } as unknown as PageApi;
   const told: WaitReasons[] = [];
   const look = lookForWaits(server, (waits) => void told.push(waits));
   for (let i = 0; i < 3; i++) {
-    look(new Map([[keyOfGlimpse(web), web]]), () => true, en);
+    look(new Map([[summaryKey(web), web]]), () => true, en);
     await vi.advanceTimersByTimeAsync(1000);
   }
-  expect(told[0]?.get(keyOfGlimpse(web))).toMatchObject({ short: "0/3 nodes are available", isStuck: false });
-  expect(told.at(-1)?.get(keyOfGlimpse(web))?.isStuck).toBe(isStuck);
+  expect(told[0]?.get(summaryKey(web))).toMatchObject({ short: "0/3 nodes are available", isStuck: false });
+  expect(told.at(-1)?.get(summaryKey(web))?.isStuck).toBe(isStuck);
 });

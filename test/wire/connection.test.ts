@@ -3,8 +3,8 @@ import type { AddressInfo, Socket } from "node:net";
 import { PassThrough } from "node:stream";
 import tls, { type TLSSocket } from "node:tls";
 import { describe, expect, it } from "vitest";
-import { makeCertificates } from "../../server/auth/ca.js";
-import { keepParsing, refuseBytes } from "../../server/http/connection.js";
+import { generateCertificates } from "../../server/auth/ca.js";
+import { keepParsing, handleClientError } from "../../server/http/connection.js";
 import { config, HOME, MERGE, wired } from "./support.js";
 
 const server = wired();
@@ -73,7 +73,7 @@ describe("wire: connections", () => {
   });
 
   it("no more is read from a client that does not read its answers", async () => {
-    const { server: tlsPair } = await makeCertificates([], ["127.0.0.1"], Date.now());
+    const { server: tlsPair } = await generateCertificates([], ["127.0.0.1"], Date.now());
     const answer = Buffer.alloc(1_000_000);
     const bare = https.createServer(tlsPair, (_request, response) => response.end(answer));
     keepParsing(bare);
@@ -103,7 +103,7 @@ describe("connections that nobody uses", () => {
   it("are closed without a word; bytes that are no request are refused", () => {
     const heard = (code: string): unknown[] => {
       const socket = new PassThrough();
-      refuseBytes(Object.assign(new Error(code), { code }), socket as unknown as Socket);
+      handleClientError(Object.assign(new Error(code), { code }), socket as unknown as Socket);
       return [socket.destroyed, String(socket.read() ?? "").split("\r\n")[0]];
     };
     expect(heard("ERR_HTTP_REQUEST_TIMEOUT")).toEqual([true, ""]);

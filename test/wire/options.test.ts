@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { mediaTypeOf } from "../../server/http/contenttype.js";
+import { parseMediaType } from "../../server/http/contenttype.js";
 import { parseAccept, routeAccepts } from "../../server/http/accept.js";
 import { appOf, world } from "../pipeline/world.js";
 import { APPLY, JSON_PATCH, MERGE, STRATEGIC } from "./support.js";
@@ -76,7 +76,7 @@ describe("types of bodies", () => {
     [";;", undefined],
     ["application/json x", undefined],
   ])("%s is %s", (header, type) => {
-    expect(mediaTypeOf(header)).toBe(type);
+    expect(parseMediaType(header)).toBe(type);
   });
 
   it.each([

@@ -1,21 +1,21 @@
 /** Records the changes so far, so that any moment can be shown again. The server has one for pages that are opened later, and each page has its own. */
-import type { Glimpse } from "./glimpse.js";
+import type { ObjectSummary } from "./glimpse.js";
 
 export interface FilmChange {
   /** Milliseconds since the epoch. */
   readonly at: number;
   readonly key: string;
   /** Absent if the object was deleted. */
-  readonly now?: Glimpse;
+  readonly now?: ObjectSummary;
 }
 
 /** All objects at one moment, by key. */
-export type Scene = ReadonlyMap<string, Glimpse>;
+export type Scene = ReadonlyMap<string, ObjectSummary>;
 
 /** The first message for a page; changes follow. */
 export interface FilmStart {
   readonly at: number;
-  readonly scene: readonly (readonly [string, Glimpse])[];
+  readonly scene: readonly (readonly [string, ObjectSummary])[];
   readonly changes: readonly FilmChange[];
 }
 
@@ -33,7 +33,7 @@ function withoutOldEvents(scene: Scene): FilmStart["scene"] {
   return all.filter(([, one]) => one.kind !== "Event" || one.last >= oldest);
 }
 
-function apply(scene: Map<string, Glimpse>, changes: readonly FilmChange[]): void {
+function apply(scene: Map<string, ObjectSummary>, changes: readonly FilmChange[]): void {
   for (const { key, now } of changes)
     if (now) scene.set(key, now);
     else scene.delete(key);
@@ -41,8 +41,8 @@ function apply(scene: Map<string, Glimpse>, changes: readonly FilmChange[]): voi
 
 export class Film {
   #begins: number;
-  readonly #first: Map<string, Glimpse>;
-  readonly #now: Map<string, Glimpse>;
+  readonly #first: Map<string, ObjectSummary>;
+  readonly #now: Map<string, ObjectSummary>;
   #changes: FilmChange[];
   /** The last two moments that were asked for, because all parts of the page ask for the same ones. */
   #asked: readonly (readonly [moment: number, scene: Scene])[] = [];

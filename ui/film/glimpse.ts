@@ -1,5 +1,5 @@
 /** What the page knows about an object, which is only what the picture shows. */
-export interface GlimpseBase {
+export interface SummaryBase {
   readonly namespace: string;
   readonly name: string;
   /** The key of its controlling owner. */
@@ -9,7 +9,7 @@ export interface GlimpseBase {
 
 export type LabelPairs = Readonly<Record<string, string>>;
 
-export interface PodGlimpse extends GlimpseBase {
+export interface PodSummary extends SummaryBase {
   readonly kind: "Pod";
   /** The status as in `kubectl get pods`. */
   readonly status: string;
@@ -26,7 +26,7 @@ export interface PodGlimpse extends GlimpseBase {
   readonly containers?: readonly string[];
 }
 
-export interface WorkloadGlimpse extends GlimpseBase {
+export interface WorkloadSummary extends SummaryBase {
   readonly kind: "StatefulSet" | "Deployment" | "ReplicaSet" | "DaemonSet" | "Job" | "ReplicationController" | "CronJob";
   /** The wanted number of pods; undefined if it is not set. */
   readonly wanted?: number;
@@ -41,7 +41,7 @@ export interface WorkloadGlimpse extends GlimpseBase {
   readonly labels?: LabelPairs;
 }
 
-export interface NodeGlimpse extends GlimpseBase {
+export interface NodeObjectSummary extends SummaryBase {
   readonly kind: "Node";
   readonly ready: boolean;
   /** Its kubelet was stopped. The control plane notices this later. */
@@ -50,7 +50,7 @@ export interface NodeGlimpse extends GlimpseBase {
   readonly cordoned?: true;
 }
 
-export interface ClaimGlimpse extends GlimpseBase {
+export interface ClaimSummary extends SummaryBase {
   readonly kind: "PersistentVolumeClaim";
   readonly status: string;
   readonly volume?: string;
@@ -58,7 +58,7 @@ export interface ClaimGlimpse extends GlimpseBase {
   readonly storageClass?: string;
 }
 
-export interface VolumeGlimpse extends GlimpseBase {
+export interface VolumeSummary extends SummaryBase {
   readonly kind: "PersistentVolume";
   readonly status: string;
   readonly size?: string;
@@ -67,13 +67,13 @@ export interface VolumeGlimpse extends GlimpseBase {
   readonly claim?: string;
 }
 
-interface StorageClassGlimpse extends GlimpseBase {
+interface StorageClassSummary extends SummaryBase {
   readonly kind: "StorageClass";
   /** Its claims are bound only when a pod uses them (WaitForFirstConsumer). */
   readonly waitsForPod?: true;
 }
 
-export interface ServiceGlimpse extends GlimpseBase {
+export interface ServiceSummary extends SummaryBase {
   readonly kind: "Service";
   /** Undefined for a headless Service. */
   readonly ip?: string;
@@ -82,7 +82,7 @@ export interface ServiceGlimpse extends GlimpseBase {
   readonly selector?: LabelPairs;
 }
 
-export interface IngressGlimpse extends GlimpseBase {
+export interface IngressSummary extends SummaryBase {
   readonly kind: "Ingress";
   readonly routes: readonly {
     /** The host with the path: `shop.example/cart`. */
@@ -106,26 +106,26 @@ export interface ReachPeer {
   readonly ipBlock?: { readonly cidr: string };
 }
 
-export interface PolicyGlimpse extends GlimpseBase {
+export interface PolicySummary extends SummaryBase {
   readonly kind: "NetworkPolicy";
   readonly pods: LabelPicker;
   /** Who may reach the pods; a rule without `from` allows all connections. Undefined if the policy does not limit this. */
   readonly ingress?: readonly { readonly from?: readonly ReachPeer[]; readonly ports: readonly string[] }[];
 }
 
-interface NamespaceGlimpse extends GlimpseBase {
+interface NamespaceSummary extends SummaryBase {
   readonly kind: "Namespace";
   readonly labels?: LabelPairs;
 }
 
 /** The endpoints of a Service. */
-interface EndpointsGlimpse extends GlimpseBase {
+interface EndpointsSummary extends SummaryBase {
   readonly kind: "EndpointSlice";
   readonly service: string;
   readonly answers: readonly { readonly address: string; readonly pod?: string; readonly ready: boolean }[];
 }
 
-export interface EventGlimpse extends GlimpseBase {
+export interface EventSummary extends SummaryBase {
   readonly kind: "Event";
   /** The key of the object that the Event is about. */
   readonly about: string;
@@ -137,31 +137,31 @@ export interface EventGlimpse extends GlimpseBase {
   readonly last: number;
 }
 
-export type Glimpse =
-  | PodGlimpse
-  | WorkloadGlimpse
-  | NodeGlimpse
-  | ClaimGlimpse
-  | VolumeGlimpse
-  | StorageClassGlimpse
-  | ServiceGlimpse
-  | IngressGlimpse
-  | PolicyGlimpse
-  | NamespaceGlimpse
-  | EndpointsGlimpse
-  | EventGlimpse;
+export type ObjectSummary =
+  | PodSummary
+  | WorkloadSummary
+  | NodeObjectSummary
+  | ClaimSummary
+  | VolumeSummary
+  | StorageClassSummary
+  | ServiceSummary
+  | IngressSummary
+  | PolicySummary
+  | NamespaceSummary
+  | EndpointsSummary
+  | EventSummary;
 
 /** The key of an object: `Pod/default/web-0`, `Node//node-1`. */
 export const keyOf = (kind: string, namespace: string, name: string): string => `${kind}/${namespace}/${name}`;
-export const keyOfGlimpse = ({ kind, namespace, name }: Glimpse): string => keyOf(kind, namespace, name);
+export const summaryKey = ({ kind, namespace, name }: ObjectSummary): string => keyOf(kind, namespace, name);
 
-interface GlimpseName {
+interface SummaryName {
   readonly kind: string;
   readonly namespace: string;
   readonly name: string;
 }
 /** Splits a key. Kinds and names never contain a slash. */
-export function namedBy(key: string): GlimpseName {
+export function parseSummaryKey(key: string): SummaryName {
   const [kind = "", namespace = "", name = ""] = key.split("/");
   return { kind, namespace, name };
 }

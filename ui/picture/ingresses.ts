@@ -1,6 +1,6 @@
 /** Finds the hosts and paths of Ingresses, and the Services that they lead to. Pure. */
 import type { Scene } from "../film/film.js";
-import { type IngressGlimpse, keyOf } from "../film/glimpse.js";
+import { type IngressSummary, keyOf } from "../film/glimpse.js";
 
 export interface RoutePicture {
   /** The host with the path: `shop.example/cart`. */
@@ -15,7 +15,7 @@ export interface RoutePicture {
 
 export interface IngressPicture {
   readonly key: string;
-  readonly ingress: IngressGlimpse;
+  readonly ingress: IngressSummary;
   readonly routes: readonly RoutePicture[];
 }
 

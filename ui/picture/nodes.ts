@@ -1,24 +1,24 @@
 /** Groups pods by node. Pure. */
 import type { Scene } from "../film/film.js";
-import type { NodeGlimpse, PodGlimpse } from "../film/glimpse.js";
+import type { NodeObjectSummary, PodSummary } from "../film/glimpse.js";
 import { type PodLook, lookOf } from "./pods.js";
 
 export interface NodePicture {
   readonly key: string;
   readonly name: string;
-  readonly node: NodeGlimpse | undefined;
+  readonly node: NodeObjectSummary | undefined;
   readonly pods: readonly { readonly key: string; readonly name: string; readonly look: PodLook }[];
 }
 
 /** Why a node cannot run its pods. It is stopped at once, but the control plane says only later that it is not ready. */
-export function troubleOf(node: NodeGlimpse): "stopped" | "notReady" | undefined {
+export function troubleOf(node: NodeObjectSummary): "stopped" | "notReady" | undefined {
   if (node.stopped) return "stopped";
   return node.ready ? undefined : "notReady";
 }
 
 /** Pods without a node come last, in a group without a name. */
 export function machinesOf(scene: Scene, isShown: (namespace: string) => boolean): readonly NodePicture[] {
-  const machines = new Map<string, { key: string; name: string; node: NodeGlimpse | undefined; pods: NodePicture["pods"][number][] }>();
+  const machines = new Map<string, { key: string; name: string; node: NodeObjectSummary | undefined; pods: NodePicture["pods"][number][] }>();
   const at = (name: string) => {
     const there = machines.get(name) ?? { key: `Node//${name}`, name, node: undefined, pods: [] };
     machines.set(name, there);
@@ -32,4 +32,4 @@ export function machinesOf(scene: Scene, isShown: (namespace: string) => boolean
   return [...machines.values()].sort((a, b) => Number(a.name === "") - Number(b.name === "") || (a.name < b.name ? -1 : 1));
 }
 
-const podOf = (key: string, pod: PodGlimpse): NodePicture["pods"][number] => ({ key, name: pod.name, look: lookOf(pod) });
+const podOf = (key: string, pod: PodSummary): NodePicture["pods"][number] => ({ key, name: pod.name, look: lookOf(pod) });

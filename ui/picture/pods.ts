@@ -1,12 +1,12 @@
 /** Decides how a pod looks in the picture. */
-import type { PodGlimpse } from "../film/glimpse.js";
+import type { PodSummary } from "../film/glimpse.js";
 
 export type PodLook = "ready" | "starting" | "failing" | "ended" | "leaving" | "missing";
 
 /** Statuses of kubectl for pods that do not recover by themselves. */
 const FAILING = /BackOff|Err|Invalid|OOMKilled|Unknown|Evicted|ExitCode|Signal|Failed|Deadline|Unschedulable/;
 
-export function lookOf({ deleting, ended, ready, status }: PodGlimpse): PodLook {
+export function lookOf({ deleting, ended, ready, status }: PodSummary): PodLook {
   if (deleting) return "leaving";
   if (ended) return status === "Completed" ? "ended" : "failing";
   if (ready) return "ready";

@@ -1,11 +1,11 @@
 /** Finds which pods NetworkPolicies select, and from where these may be reached. Pure. */
 import type { Scene } from "../film/film.js";
-import { keyOf, type LabelPairs, type LabelPicker, namedBy, type PodGlimpse, type PolicyGlimpse, type ReachPeer } from "../film/glimpse.js";
+import { keyOf, type LabelPairs, type LabelPicker, parseSummaryKey, type PodSummary, type PolicySummary, type ReachPeer } from "../film/glimpse.js";
 import { topOf } from "./workloads.js";
 
 export interface PolicyPicture {
   readonly key: string;
-  readonly policy: PolicyGlimpse;
+  readonly policy: PolicySummary;
   /** The keys of the pods that it selects. */
   readonly pods: ReadonlySet<string>;
   /** Who may reach these pods: names of workloads, selectors without a pod, and addresses. Undefined if the policy does not limit this. */
@@ -31,15 +31,15 @@ export const picks = ({ matchLabels = {}, matchExpressions = [] }: LabelPicker, 
   Object.entries(matchLabels).every(([key, value]) => labels[key] === value) && matchExpressions.every((one) => meets(labels, one));
 
 /** `app=api, tier in (back)`, as kubectl writes selectors. */
-function textOf({ matchLabels = {}, matchExpressions = [] }: LabelPicker): string {
+function formatSelector({ matchLabels = {}, matchExpressions = [] }: LabelPicker): string {
   const pairs = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
   return [...pairs, ...matchExpressions.map(({ key, operator, values }) => `${key} ${operator}${values ? ` (${values.join(", ")})` : ""}`)].join(", ");
 }
 
-type PodsByNamespace = ReadonlyMap<string, readonly (readonly [string, PodGlimpse])[]>;
+type PodsByNamespace = ReadonlyMap<string, readonly (readonly [string, PodSummary])[]>;
 
 function podsIn(scene: Scene): PodsByNamespace {
-  const pods = new Map<string, [string, PodGlimpse][]>();
+  const pods = new Map<string, [string, PodSummary][]>();
   for (const [key, glimpse] of scene) {
     if (glimpse.kind !== "Pod") continue;
     const own = pods.get(glimpse.namespace);
@@ -73,11 +73,11 @@ function sourcesOf(
     for (const [key, pod] of own) {
       if (!picks(podSelector, pod.labels)) continue;
       const top = topOf(scene, pod) ?? key;
-      sources.set(`${namespace === home ? "" : `${namespace}/`}${namedBy(top).name}`, top);
+      sources.set(`${namespace === home ? "" : `${namespace}/`}${parseSummaryKey(top).name}`, top);
     }
   }
   if (sources.size > 0) return sources;
-  return new Map([[[textOf(podSelector), namespaceSelector && textOf(namespaceSelector)].filter(Boolean).join(" · "), undefined]]);
+  return new Map([[[formatSelector(podSelector), namespaceSelector && formatSelector(namespaceSelector)].filter(Boolean).join(" · "), undefined]]);
 }
 
 export function policiesIn(scene: Scene, isShown: (namespace: string) => boolean): readonly PolicyPicture[] {

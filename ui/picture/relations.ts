@@ -1,6 +1,6 @@
 /** How objects belong to the one that the user has chosen. Pure. */
 import type { Scene } from "../film/film.js";
-import { namedBy } from "../film/glimpse.js";
+import { parseSummaryKey } from "../film/glimpse.js";
 import { picks } from "./policies.js";
 
 export type Relation = "managedBy" | "manages" | "runsOn" | "runs" | "reachedThrough" | "leadsTo" | "usedBy" | "storesIn";
@@ -33,12 +33,12 @@ function isLetThrough(scene: Scene, policy: string, key: string): boolean {
 function relationIn(scene: Scene, key: string, other: string): Relation {
   if (isLetThrough(scene, other, key)) return "leadsTo";
   if (isLetThrough(scene, key, other)) return "usedBy";
-  return relationOf(namedBy(key).kind, namedBy(other).kind);
+  return relationOf(parseSummaryKey(key).kind, parseSummaryKey(other).kind);
 }
 
 /** Pods come before their workloads, because a long list is cut. */
 const ORDER = [...ENTRANCES, "Pod", ...OWNERS, "Node", ...STORAGE];
-const placeOf = (key: string): string => `${ORDER.indexOf(namedBy(key).kind) + 10} ${key}`;
+const placeOf = (key: string): string => `${ORDER.indexOf(parseSummaryKey(key).kind) + 10} ${key}`;
 
 /** The keys of what belongs to an object, by how it does. */
 export function relationsOf(scene: Scene, key: string, others: readonly string[]): readonly (readonly [relation: Relation, keys: readonly string[]])[] {

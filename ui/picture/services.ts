@@ -1,16 +1,16 @@
 /** Finds the pods that answer for services. Pure. */
 import type { Scene } from "../film/film.js";
-import { keyOf, type ServiceGlimpse } from "../film/glimpse.js";
+import { keyOf, type ServiceSummary } from "../film/glimpse.js";
 
 export interface Answering {
   readonly key: string;
-  readonly service: ServiceGlimpse;
+  readonly service: ServiceSummary;
   readonly answers: readonly { readonly key: string; readonly name: string; readonly ready: boolean }[];
 }
 
 export function answeringIn(scene: Scene, isShown: (namespace: string) => boolean): readonly Answering[] {
   const answers = new Map<string, Answering["answers"][number][]>();
-  const services: [string, ServiceGlimpse][] = [];
+  const services: [string, ServiceSummary][] = [];
   for (const [key, glimpse] of scene) {
     if (!isShown(glimpse.namespace)) continue;
     if (glimpse.kind === "Service") services.push([key, glimpse]);

@@ -1,6 +1,6 @@
 /** Tells what changed at a moment of the past: the states of pods, workloads and Services, and what the cluster says about it. Pure. */
 import type { Film } from "../film/film.js";
-import { type EventGlimpse, type Glimpse, keyOf } from "../film/glimpse.js";
+import { type EventSummary, type ObjectSummary, keyOf } from "../film/glimpse.js";
 import { troubleOf } from "./nodes.js";
 import { lookOf, type PodLook } from "./pods.js";
 
@@ -17,7 +17,7 @@ export interface Happening {
 
 export interface Story {
   readonly happenings: readonly Happening[];
-  readonly events: readonly EventGlimpse[];
+  readonly events: readonly EventSummary[];
 }
 
 const MOST = 4;
@@ -29,15 +29,15 @@ interface StoryTime {
   isShown(namespace: string): boolean;
 }
 
-const answersIn = (one: Glimpse | undefined): number => (one?.kind === "EndpointSlice" ? one.answers.filter(({ ready }) => ready).length : 0);
+const answersIn = (one: ObjectSummary | undefined): number => (one?.kind === "EndpointSlice" ? one.answers.filter(({ ready }) => ready).length : 0);
 /** The state of a workload, a claim or a node. A ReplicaSet only repeats what its Deployment says. */
-function stateOf(one: Glimpse | undefined): string {
+function stateOf(one: ObjectSummary | undefined): string {
   if (one?.kind === "PersistentVolumeClaim") return one.status;
   if (one?.kind === "Node") return troubleOf(one) ? "NotReady" : "Ready";
   return one && one.kind !== "ReplicaSet" && "ready" in one && typeof one.ready === "number" ? `${one.ready}/${one.wanted ?? "?"}` : "";
 }
 
-function happeningOf(key: string, before: Glimpse | undefined, now: Glimpse | undefined): Happening[] {
+function happeningOf(key: string, before: ObjectSummary | undefined, now: ObjectSummary | undefined): Happening[] {
   const one = now ?? before;
   if (one?.kind === "Pod") {
     const look = now?.kind === "Pod" ? lookOf(now) : undefined;
@@ -61,7 +61,7 @@ export function storyOf(film: Film, { from, moment, isShown }: StoryTime): Story
   const scene = film.at(moment);
   const keys = new Set(film.changes.flatMap(({ at, key }) => (at > from && at <= moment ? key : [])));
   const happenings: Happening[] = [];
-  const events: EventGlimpse[] = [];
+  const events: EventSummary[] = [];
   for (const key of keys) {
     const now = scene.get(key);
     if (!isShown((now ?? before.get(key))?.namespace ?? "")) continue;

@@ -1,13 +1,13 @@
 /** Finds what uses claims and volumes, and what became of volumes without a claim. Pure. */
 import type { Scene } from "../film/film.js";
-import { type ClaimGlimpse, keyOf, namedBy, type VolumeGlimpse } from "../film/glimpse.js";
+import { type ClaimSummary, keyOf, parseSummaryKey, type VolumeSummary } from "../film/glimpse.js";
 
 export type ClaimCondition = "bound" | "lost" | "leaving" | "waitsForPod" | "unbound";
 export type VolumeCondition = "kept" | "free" | "reserved" | "failed" | "leaving";
 
 export interface ClaimPicture {
   readonly key: string;
-  readonly claim: ClaimGlimpse;
+  readonly claim: ClaimSummary;
   readonly condition: ClaimCondition;
   /** The keys of the pods that use it. */
   readonly pods: readonly string[];
@@ -16,7 +16,7 @@ export interface ClaimPicture {
 /** A volume that no claim is bound to. */
 export interface LooseVolume {
   readonly key: string;
-  readonly volume: VolumeGlimpse;
+  readonly volume: VolumeSummary;
   readonly condition: VolumeCondition;
 }
 
@@ -31,7 +31,7 @@ function inOrder<T>(all: readonly T[], nameOf: (one: T) => string): T[] {
   return named.sort((a, b) => (a.order < b.order ? -1 : 1)).map(({ one }) => one);
 }
 
-function conditionOf(scene: Scene, { deleting, status, storageClass = "" }: ClaimGlimpse, pods: readonly string[]): ClaimCondition {
+function conditionOf(scene: Scene, { deleting, status, storageClass = "" }: ClaimSummary, pods: readonly string[]): ClaimCondition {
   if (deleting) return "leaving";
   if (status === "Bound") return "bound";
   if (status === "Lost") return "lost";
@@ -39,7 +39,7 @@ function conditionOf(scene: Scene, { deleting, status, storageClass = "" }: Clai
   return by?.kind === "StorageClass" && by.waitsForPod && pods.length === 0 ? "waitsForPod" : "unbound";
 }
 
-function conditionOfLoose({ deleting, status, claim }: VolumeGlimpse): VolumeCondition {
+function conditionOfLoose({ deleting, status, claim }: VolumeSummary): VolumeCondition {
   if (deleting) return "leaving";
   if (status === "Failed") return "failed";
   if (status === "Available" || status === "Pending") return claim ? "reserved" : "free";
@@ -48,8 +48,8 @@ function conditionOfLoose({ deleting, status, claim }: VolumeGlimpse): VolumeCon
 
 export function volumesIn(scene: Scene, isShown: (namespace: string) => boolean): VolumesPicture {
   const users = new Map<string, string[]>();
-  const claims: [string, ClaimGlimpse][] = [];
-  const volumes: [string, VolumeGlimpse][] = [];
+  const claims: [string, ClaimSummary][] = [];
+  const volumes: [string, VolumeSummary][] = [];
   const taken = new Set<string>();
   for (const [key, glimpse] of scene) {
     if (glimpse.kind === "Pod")
@@ -70,7 +70,7 @@ export function volumesIn(scene: Scene, isShown: (namespace: string) => boolean)
     return { key, claim, condition: conditionOf(scene, claim, pods), pods };
   });
   const loose = volumes
-    .filter(([, { name, claim }]) => !taken.has(name) && isShown(namedBy(claim ?? "").namespace))
+    .filter(([, { name, claim }]) => !taken.has(name) && isShown(parseSummaryKey(claim ?? "").namespace))
     .map(([key, volume]): LooseVolume => ({ key, volume, condition: conditionOfLoose(volume) }));
   return { claims: inOrder(pictures, ({ key }) => key), loose: inOrder(loose, ({ key, volume }) => volume.claim ?? key) };
 }

@@ -1,6 +1,6 @@
 /** Groups pods by workload, as the picture shows them. Pure. */
 import type { Scene } from "../film/film.js";
-import { type ClaimGlimpse, type Glimpse, keyOf, keyOfGlimpse, namedBy, type PodGlimpse, type WorkloadGlimpse } from "../film/glimpse.js";
+import { type ClaimSummary, type ObjectSummary, keyOf, summaryKey, parseSummaryKey, type PodSummary, type WorkloadSummary } from "../film/glimpse.js";
 import { troubleOf } from "./nodes.js";
 import { type PodLook, lookOf, numberOf } from "./pods.js";
 
@@ -9,10 +9,10 @@ export interface PodSlot {
   readonly key: string;
   readonly name: string;
   readonly look: PodLook;
-  readonly pod?: PodGlimpse;
+  readonly pod?: PodSummary;
   /** What is wrong with its node. */
   readonly nodeTrouble?: "stopped" | "notReady";
-  readonly claims: readonly { readonly name: string; readonly claim?: ClaimGlimpse }[];
+  readonly claims: readonly { readonly name: string; readonly claim?: ClaimSummary }[];
 }
 
 export interface WorkloadPicture {
@@ -24,16 +24,16 @@ export interface WorkloadPicture {
   readonly ready: number;
   readonly slots: readonly PodSlot[];
   /** Claims of pods that the StatefulSet no longer has. */
-  readonly kept: readonly ClaimGlimpse[];
+  readonly kept: readonly ClaimSummary[];
 }
 
 /** The most places to draw, because a user may ask for a million pods. */
 const MOST_PLACES = 1000;
 
-const isWorkload = (one: Glimpse | undefined): one is WorkloadGlimpse => one !== undefined && "ready" in one && one.kind !== "Pod" && one.kind !== "Node";
+const isWorkload = (one: ObjectSummary | undefined): one is WorkloadSummary => one !== undefined && "ready" in one && one.kind !== "Pod" && one.kind !== "Node";
 
 /** The topmost owner that the page shows: the Deployment, not its ReplicaSet. */
-export function topOf(scene: Scene, { owner }: Glimpse): string | undefined {
+export function topOf(scene: Scene, { owner }: ObjectSummary): string | undefined {
   let top = owner;
   // limited, because the owners in a broken object can form a loop
   for (let i = 0; i < 5; i++) {
@@ -44,21 +44,21 @@ export function topOf(scene: Scene, { owner }: Glimpse): string | undefined {
   return top;
 }
 
-function slotOf(scene: Scene, pod: PodGlimpse): PodSlot {
-  const claims = pod.claims.map((name) => ({ name, claim: scene.get(keyOf("PersistentVolumeClaim", pod.namespace, name)) as ClaimGlimpse | undefined }));
+function slotOf(scene: Scene, pod: PodSummary): PodSlot {
+  const claims = pod.claims.map((name) => ({ name, claim: scene.get(keyOf("PersistentVolumeClaim", pod.namespace, name)) as ClaimSummary | undefined }));
   const node = scene.get(keyOf("Node", "", pod.node ?? ""));
-  return { key: keyOfGlimpse(pod), name: pod.name, look: lookOf(pod), pod, claims, nodeTrouble: node?.kind === "Node" ? troubleOf(node) : undefined };
+  return { key: summaryKey(pod), name: pod.name, look: lookOf(pod), pod, claims, nodeTrouble: node?.kind === "Node" ? troubleOf(node) : undefined };
 }
 
 /** The places of a StatefulSet by number. */
-function numbered(scene: Scene, set: WorkloadGlimpse, pods: readonly PodGlimpse[]): PodSlot[] {
+function numbered(scene: Scene, set: WorkloadSummary, pods: readonly PodSummary[]): PodSlot[] {
   const { namespace, name, first = 0, wanted = 0, claims = [] } = set;
   const slots = new Map(pods.map((pod) => [pod.name, slotOf(scene, pod)]));
   for (let i = first; i < first + Math.min(wanted, MOST_PLACES); i++) {
     const missing = `${name}-${i}`;
     if (slots.has(missing)) continue;
     const own = claims.flatMap((template) => {
-      const claim = scene.get(keyOf("PersistentVolumeClaim", namespace, `${template}-${missing}`)) as ClaimGlimpse | undefined;
+      const claim = scene.get(keyOf("PersistentVolumeClaim", namespace, `${template}-${missing}`)) as ClaimSummary | undefined;
       return claim ? { name: claim.name, claim } : [];
     });
     slots.set(missing, { key: keyOf("Pod", namespace, missing), name: missing, look: "missing", claims: own });
@@ -66,7 +66,7 @@ function numbered(scene: Scene, set: WorkloadGlimpse, pods: readonly PodGlimpse[
   return [...slots.values()].sort((a, b) => numberOf(a.name) - numberOf(b.name));
 }
 
-function keptClaims(claims: readonly ClaimGlimpse[], { claims: templates = [], name }: WorkloadGlimpse, slots: readonly PodSlot[]): ClaimGlimpse[] {
+function keptClaims(claims: readonly ClaimSummary[], { claims: templates = [], name }: WorkloadSummary, slots: readonly PodSlot[]): ClaimSummary[] {
   const used = new Set(slots.flatMap((slot) => slot.claims.map((claim) => claim.name)));
   const own = new Set(templates.map((template) => `${template}-${name}`));
   return claims.filter((claim) => !used.has(claim.name) && own.has(claim.name.replace(/-\d+$/, "")));
@@ -74,9 +74,9 @@ function keptClaims(claims: readonly ClaimGlimpse[], { claims: templates = [], n
 
 /** All workloads in the visible namespaces, by kind; those with missing pods come first. */
 export function groupsOf(scene: Scene, isShown: (namespace: string) => boolean): readonly WorkloadPicture[] {
-  const pods = new Map<string, PodGlimpse[]>();
-  const claims = new Map<string, ClaimGlimpse[]>();
-  const workloads = new Map<string, WorkloadGlimpse | undefined>();
+  const pods = new Map<string, PodSummary[]>();
+  const claims = new Map<string, ClaimSummary[]>();
+  const workloads = new Map<string, WorkloadSummary | undefined>();
   const addTo = <T>(map: Map<string, T[]>, key: string, one: T): void => {
     const list = map.get(key);
     if (list) list.push(one);
@@ -92,7 +92,7 @@ export function groupsOf(scene: Scene, isShown: (namespace: string) => boolean):
     else if (isWorkload(glimpse) && !scene.has(glimpse.owner ?? "")) workloads.set(key, glimpse);
   }
   const groups = [...workloads].map(([key, workload]): WorkloadPicture => {
-    const { kind, namespace, name } = namedBy(key);
+    const { kind, namespace, name } = parseSummaryKey(key);
     const own = pods.get(key) ?? [];
     const isNumbered = workload?.kind === "StatefulSet";
     const slots = isNumbered ? numbered(scene, workload, own) : own.map((pod) => slotOf(scene, pod)).sort((a, b) => (a.name < b.name ? -1 : 1));

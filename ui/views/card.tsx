@@ -1,4 +1,4 @@
-import { keyOf, namedBy } from "../film/glimpse.js";
+import { keyOf, parseSummaryKey } from "../film/glimpse.js";
 import { SIGNS } from "../picture/pods.js";
 import type { PodSlot } from "../picture/workloads.js";
 import type { Words } from "../words/index.js";
@@ -34,7 +34,7 @@ function Name({ of: { name, pod } }: { readonly of: PodSlot }) {
 /** A pod, or the place for a missing one. */
 export function Card({ of: slot, words }: CardProps) {
   const { key, look, pod, claims, nodeTrouble } = slot;
-  const { namespace } = namedBy(key);
+  const { namespace } = parseSummaryKey(key);
   return (
     <li class={`slot ${look}`}>
       <Choose of={key} class="pod">

@@ -1,5 +1,5 @@
 import type { Actions } from "../actions.js";
-import { namedBy } from "../film/glimpse.js";
+import { parseSummaryKey } from "../film/glimpse.js";
 import type { Words } from "../words/index.js";
 
 interface CommandsProps {
@@ -11,7 +11,7 @@ interface CommandsProps {
 
 /** Puts commands for the object into the terminal of a lab. The page itself changes nothing. */
 export function Commands({ of, words, type }: CommandsProps) {
-  const { kind, namespace, name } = namedBy(of);
+  const { kind, namespace, name } = parseSummaryKey(of);
   const place = namespace && ` --namespace ${namespace}`;
   return (
     <p class="buttons">

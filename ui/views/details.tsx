@@ -1,7 +1,7 @@
 import { Fragment } from "preact";
 import { useContext } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import { type Glimpse, namedBy } from "../film/glimpse.js";
+import { type ObjectSummary, parseSummaryKey } from "../film/glimpse.js";
 import { lookOf } from "../picture/pods.js";
 import { relationsOf } from "../picture/relations.js";
 import { type Details as Known, type PageState, sceneOf } from "../state.js";
@@ -45,10 +45,10 @@ function Together({ of, state }: { readonly of: string; readonly state: PageStat
               <List class="chips">
                 {keys.slice(0, MOST).map((key) => (
                   <li key={key}>
-                    <Choose of={key} title={namedBy(key).name}>
+                    <Choose of={key} title={parseSummaryKey(key).name}>
                       <ShortName of={key} scene={scene} />
                     </Choose>{" "}
-                    <small>{SHORT_KINDS[namedBy(key).kind] ?? namedBy(key).kind}</small>
+                    <small>{SHORT_KINDS[parseSummaryKey(key).kind] ?? parseSummaryKey(key).kind}</small>
                   </li>
                 ))}
               </List>
@@ -62,7 +62,7 @@ function Together({ of, state }: { readonly of: string; readonly state: PageStat
 }
 
 /** That nothing is missing. A pod says this among its facts. */
-function Rest({ of, words }: { readonly of: Glimpse; readonly words: Words }) {
+function Rest({ of, words }: { readonly of: ObjectSummary; readonly words: Words }) {
   if (of.kind === "Pod" || of.kind === "CronJob" || !("wanted" in of)) return null;
   return <p class="answer">● {of.kind === "Job" ? words.doneOf(of.ready, of.wanted) : words.readyOf(of.ready, of.wanted)}</p>;
 }
@@ -70,7 +70,7 @@ function Rest({ of, words }: { readonly of: Glimpse; readonly words: Words }) {
 /** The details of the selected object. */
 export function Details({ of: { key, gone, why, isAtRest, yaml, containers }, state, actions }: DetailsProps) {
   const { words, moment, film, lab } = state;
-  const { kind, name } = namedBy(key);
+  const { kind, name } = parseSummaryKey(key);
   const one = film.now.get(key);
   const own = latestEvents(state, key);
   // the explanation and the YAML always show the present

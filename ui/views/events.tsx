@@ -1,4 +1,4 @@
-import { type EventGlimpse, namedBy } from "../film/glimpse.js";
+import { type EventSummary, parseSummaryKey } from "../film/glimpse.js";
 import { type PageState, sceneOf, shows } from "../state.js";
 import { Choose } from "./choose.js";
 import { List } from "./list.js";
@@ -7,11 +7,11 @@ import { clockTime } from "./timeline.js";
 const SHOWN = 30;
 
 /** Normal Events of nodes are left out, because they would hide those of pods. */
-const isNews = ({ about, warning }: EventGlimpse): boolean => warning === true || !about.startsWith("Node/");
+const isNews = ({ about, warning }: EventSummary): boolean => warning === true || !about.startsWith("Node/");
 
-export function latestEvents(state: PageState, about?: string): EventGlimpse[] {
+export function latestEvents(state: PageState, about?: string): EventSummary[] {
   const isShown = shows(state);
-  const events: EventGlimpse[] = [];
+  const events: EventSummary[] = [];
   for (const one of sceneOf(state).values())
     if (one.kind === "Event" && (about === undefined ? isShown(one.namespace) && isNews(one) : one.about === about)) events.push(one);
   // reversed first, so that within one second the latest Event comes first
@@ -21,8 +21,8 @@ export function latestEvents(state: PageState, about?: string): EventGlimpse[] {
     .slice(0, SHOWN);
 }
 
-function Line({ last, about, warning, reason, message, count }: EventGlimpse) {
-  const { name } = namedBy(about);
+function Line({ last, about, warning, reason, message, count }: EventSummary) {
+  const { name } = parseSummaryKey(about);
   return (
     <li class={warning ? "warning" : undefined}>
       <time>{clockTime(last)}</time>{" "}
@@ -40,7 +40,7 @@ function Line({ last, about, warning, reason, message, count }: EventGlimpse) {
   );
 }
 
-export const EventList = ({ events }: { readonly events: readonly EventGlimpse[] }) => (
+export const EventList = ({ events }: { readonly events: readonly EventSummary[] }) => (
   <List as="ol" class="list events">
     {events.map((one) => (
       <Line key={`${one.namespace}/${one.name}`} {...one} />

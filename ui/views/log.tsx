@@ -1,11 +1,11 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import type { PodGlimpse } from "../film/glimpse.js";
+import type { PodSummary } from "../film/glimpse.js";
 import type { Words } from "../words/index.js";
 
 interface LogProps {
   readonly of: string;
-  readonly pod: PodGlimpse;
+  readonly pod: PodSummary;
   readonly words: Words;
   readonly follow: Actions["followLog"];
 }

@@ -1,4 +1,4 @@
-import { keyOf, type PodGlimpse } from "../film/glimpse.js";
+import { keyOf, type PodSummary } from "../film/glimpse.js";
 import { lookOf, SIGNS } from "../picture/pods.js";
 import type { PodContainer } from "../state.js";
 import type { Words } from "../words/index.js";
@@ -6,7 +6,7 @@ import { stateText } from "./card.js";
 import { Choose } from "./choose.js";
 
 interface PodFactsProps {
-  readonly of: PodGlimpse;
+  readonly of: PodSummary;
   /** Undefined until the server has answered. */
   readonly containers: readonly PodContainer[] | undefined;
   readonly words: Words;

@@ -1,5 +1,5 @@
 import type { Scene } from "../film/film.js";
-import { namedBy } from "../film/glimpse.js";
+import { parseSummaryKey } from "../film/glimpse.js";
 
 /** What provisioners call the volumes that they make: `pvc-` and the UID of the claim. */
 const GENERATED_NAME = /^pvc-[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
@@ -14,7 +14,7 @@ export function volumeFacts(scene: Scene, key: string): { readonly size: string;
 
 /** The name of an object. Of a generated one, only screen readers get all of it, and others see what it stands for. */
 export function ShortName({ of, scene }: { readonly of: string; readonly scene: Scene }) {
-  const { name } = namedBy(of);
+  const { name } = parseSummaryKey(of);
   const volume = volumeFacts(scene, of);
   if (!volume) return <>{name}</>;
   return (

@@ -1,4 +1,4 @@
-import { keyOf, namedBy } from "../film/glimpse.js";
+import { keyOf, parseSummaryKey } from "../film/glimpse.js";
 import type { ScenePicture } from "../picture/picture.js";
 import type { ClaimPicture, LooseVolume } from "../picture/volumes.js";
 import { namespaceShown, type PageState } from "../state.js";
@@ -57,7 +57,7 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
           {pods.length === 0 ? words.noUser : words.usedBy}{" "}
           {pods.map((pod) => (
             <>
-              <Choose of={pod}>{namedBy(pod).name}</Choose>{" "}
+              <Choose of={pod}>{parseSummaryKey(pod).name}</Choose>{" "}
             </>
           ))}
         </span>
@@ -74,7 +74,7 @@ interface VolumeProps {
 function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
   const { words } = state;
   const { name, size, storageClass, claim } = volume;
-  const before = namedBy(claim ?? "");
+  const before = parseSummaryKey(claim ?? "");
   const text = words.volumeStates[condition](before.name);
   return (
     <li>

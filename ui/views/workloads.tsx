@@ -1,4 +1,4 @@
-import { keyOfGlimpse } from "../film/glimpse.js";
+import { summaryKey } from "../film/glimpse.js";
 import { Code } from "../lab/markdown.js";
 import type { ShownReason } from "../film/told.js";
 import { faultOf } from "../picture/faults.js";
@@ -58,7 +58,7 @@ function Workload({ of, state, waits }: WorkloadProps) {
           {words.keptClaims}:{" "}
           {kept.map((claim) => (
             <>
-              <Choose of={keyOfGlimpse(claim)}>{claim.name}</Choose>{" "}
+              <Choose of={summaryKey(claim)}>{claim.name}</Choose>{" "}
             </>
           ))}
         </p>

@@ -1,7 +1,7 @@
 /** How many commands run at once: of one learner, and of all. */
 import { availableParallelism, totalmem } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
-import { createTurns } from "../../../client/turns.js";
+import { createLimiter } from "../../../client/turns.js";
 import { SandboxBusy, type SandboxedProcess } from "./types.js";
 
 const MOST_OF_LEARNER = 8;
@@ -23,7 +23,7 @@ export interface SandboxPlaces {
 
 /** Returns a function that makes the places of one learner. */
 export function createPlaces(mostOfAll = Math.max(MOST_OF_LEARNER, Math.floor(totalmem() / 2 / USUAL_BYTES))): () => SandboxPlaces {
-  const inTurn = createTurns(2 * availableParallelism());
+  const inTurn = createLimiter(2 * availableParallelism());
   let all = 0;
   return () => {
     let own = 0;

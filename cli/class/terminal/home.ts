@@ -1,7 +1,7 @@
 /** The home folder of a learner: the files of the lab, and a kubeconfig. */
 import { cp, mkdir, rename, rm, stat } from "node:fs/promises";
 import path from "node:path";
-import { writeWhole } from "../../../cluster/files.js";
+import { writeFileAtomic } from "../../../cluster/files.js";
 
 interface NewHome {
   /** The folder on this machine. */
@@ -20,6 +20,6 @@ export async function makeHome({ folder, files, kubeconfig }: NewHome): Promise<
   await mkdir(path.dirname(begun), { recursive: true });
   if (await stat(files).catch(() => undefined)) await cp(files, begun, { recursive: true });
   await mkdir(path.join(begun, ".kube", "tmp"), { recursive: true });
-  await writeWhole(path.join(begun, ".kube", "config"), kubeconfig);
+  await writeFileAtomic(path.join(begun, ".kube", "config"), kubeconfig);
   await rename(begun, folder);
 }

@@ -2,7 +2,7 @@
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
 import type { Cluster } from "../../../cluster/index.js";
-import { kubeconfigText } from "../../../cluster/kubeconfig/text.js";
+import { renderKubeconfig } from "../../../cluster/kubeconfig/text.js";
 import type { Containers, RunningContainer, Sink } from "../../../programs/container.js";
 import type { LearnerName } from "../names.js";
 import type { Sandbox, SandboxOptions } from "../sandbox/types.js";
@@ -78,7 +78,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
   let container: Promise<RunningContainer> | undefined;
 
   async function start(): Promise<RunningContainer> {
-    await makeHome({ folder, files: owner.files, kubeconfig: kubeconfigText({ server, ca: cluster.ca, token: cluster.token }) });
+    await makeHome({ folder, files: owner.files, kubeconfig: renderKubeconfig({ server, ca: cluster.ca, token: cluster.token }) });
     return containers.start({
       image: "laptop",
       env: new Map(Object.entries({ USER: learner.id, TERM: "xterm-256color", LANG: "C.UTF-8" })),

@@ -1,5 +1,5 @@
 /** `mockube` in a learner's shell. Labs tell learners to ask `mockube why`. */
-import { configIn } from "../../../cluster/kubeconfig/fields.js";
+import { decodeKubeconfig } from "../../../cluster/kubeconfig/fields.js";
 import type { Why } from "../../../cluster/why.js";
 import type { Process, Program } from "../../../programs/program.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
@@ -10,7 +10,7 @@ const USAGE = "Here, `mockube why TYPE/NAME` explains what an object waits for. 
 /** The namespace of the learner's current context. */
 async function namespaceOf({ env, files }: Process): Promise<string> {
   const file = env.get("KUBECONFIG") || `${env.get("HOME")}/.kube/config`;
-  const { contexts, "current-context": current } = configIn((await yamlToJson(Buffer.from(files.read(file)).toString())).value);
+  const { contexts, "current-context": current } = decodeKubeconfig((await yamlToJson(Buffer.from(files.read(file)).toString())).value);
   return contexts.find(({ name }) => name === current)?.context.namespace || "default";
 }
 

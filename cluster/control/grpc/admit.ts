@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import type { IncomingHttpHeaders } from "node:http";
 import { Socket } from "node:net";
-import { forbiddenBy } from "../../../server/auth/forbidden.js";
+import { forbiddenStatusError } from "../../../server/auth/forbidden.js";
 import { ApiError, unauthorized } from "../../../server/errors.js";
-import type { Telling } from "../../../server/audit/index.js";
+import type { RequestAudit } from "../../../server/audit/index.js";
 import type { UserInfo } from "../../../server/pipeline/types.js";
 import type { ControlPlane } from "../../controlplane.js";
 
@@ -22,14 +22,14 @@ interface ControlRequest {
  * are not accepted here, because the gRPC library handles TLS.
  */
 export async function runAuthorized<T>(
-  { server, wire }: ControlPlane,
+  { server, externalAudit: wire }: ControlPlane,
   { route, query, headers, address }: ControlRequest,
   run: () => T | Promise<T>,
 ): Promise<T> {
   const [method = "", name = ""] = route.split(" ");
   const [verb, path] = [method.toLowerCase(), `/mockube/${name}`];
   const { authenticator, services } = server;
-  const recording: Telling | undefined = wire.isEmpty
+  const recording: RequestAudit | undefined = wire.isEmpty
     ? undefined
     : wire.record({
         auditID: randomUUID(),
@@ -44,7 +44,7 @@ export async function runAuthorized<T>(
     recording?.by(user);
     const { allowed, reason } = services.authorizer.authorize({ user, verb, path });
     recording?.authorized(allowed, reason);
-    if (!allowed) throw forbiddenBy({ user, verb, path }, reason);
+    if (!allowed) throw forbiddenStatusError({ user, verb, path }, reason);
     const answer = await run();
     recording?.started(200);
     return answer;

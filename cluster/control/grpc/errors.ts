@@ -17,11 +17,11 @@ const CODES: Readonly<Record<string, number>> = {
 };
 
 /** The message travels in a header, whose length is limited. */
-const LONGEST = 4000;
+const MAX_MESSAGE_LENGTH = 4000;
 
 /** An error as a gRPC client gets it, with the message of the Status. */
-export function refusalOf(error: unknown): { readonly code: number; readonly details: string } {
+export function toGrpcError(error: unknown): { readonly code: number; readonly details: string } {
   const { message } = error as Error;
   const code = error instanceof ApiError ? (CODES[error.reason] ?? CODES[error.code]) : undefined;
-  return { code: code ?? status.INTERNAL, details: message.length > LONGEST ? `${message.slice(0, LONGEST)}…` : message };
+  return { code: code ?? status.INTERNAL, details: message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH)}…` : message };
 }

@@ -9,10 +9,10 @@ import { Control } from "../../../grpc/generated/mockube/v1/control_pb.js";
 import { type GrpcFields, inJson, type GrpcJson, type JsonMethod } from "../../../grpc/json.js";
 import { takeGrpc } from "../../../grpc/server.js";
 import type { ControlPlane } from "../../controlplane.js";
-import { controlOf } from "../index.js";
+import { getControlRoutes } from "../index.js";
 import { runAuthorized } from "./admit.js";
-import { refusalOf } from "./errors.js";
-import { METHODS, type ControlMethod, requestOf } from "./methods.js";
+import { toGrpcError } from "./errors.js";
+import { METHODS, type ControlMethod, toRequestMessage } from "./methods.js";
 
 // so that reflection returns the comments of the .proto file, which document the API
 Control.file.proto.sourceCodeInfo = create(SourceCodeInfoSchema, { location: CONTROL_COMMENTS });
@@ -21,7 +21,7 @@ Control.file.proto.sourceCodeInfo = create(SourceCodeInfoSchema, { location: CON
 const BEFORE_DEADLINE_MS = 100;
 
 /** The fields of a message as URL parameters. */
-function queryOf({ names = {}, body }: ControlMethod, fields: GrpcFields): URLSearchParams {
+function toQueryParameters({ names = {}, body }: ControlMethod, fields: GrpcFields): URLSearchParams {
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(fields)) {
     if (name !== body) for (const one of [value].flat()) query.append(names[name] ?? name, String(one));
@@ -30,29 +30,29 @@ function queryOf({ names = {}, body }: ControlMethod, fields: GrpcFields): URLSe
 }
 
 /** Each line is an event of the audit log. */
-async function* requestsIn(lines: Readable): AsyncGenerator<GrpcJson> {
+async function* streamRequestMessages(lines: Readable): AsyncGenerator<GrpcJson> {
   let rest = "";
   for await (const chunk of lines.setEncoding("utf8")) {
     const whole = (rest + chunk).split("\n");
     rest = whole.pop() ?? "";
-    for (const line of whole) yield requestOf(JSON.parse(line));
+    for (const line of whole) yield toRequestMessage(JSON.parse(line));
   }
 }
 
-const methodOf =
+const createMethodHandler =
   (plane: ControlPlane, method: ControlMethod): JsonMethod =>
   async (fields, { headers, address, deadline, gone }) => {
     const { route, body = "", answer = (given) => given } = method;
-    const query = queryOf(method, fields);
+    const query = toQueryParameters(method, fields);
     if (route === "POST wait" && !query.has("within") && Number.isFinite(deadline))
       query.set("within", `${Math.max(deadline - Date.now() - BEFORE_DEADLINE_MS, 0)}ms`);
     const asked = { route, query, headers: headers as IncomingHttpHeaders, address };
-    const found = await runAuthorized(plane, asked, () => controlOf(plane)[route](query, Buffer.from(String(fields[body] ?? ""))));
-    return found instanceof Readable ? requestsIn(addAbortSignal(gone, found)) : answer(found);
+    const found = await runAuthorized(plane, asked, () => getControlRoutes(plane)[route](query, Buffer.from(String(fields[body] ?? ""))));
+    return found instanceof Readable ? streamRequestMessages(addAbortSignal(gone, found)) : answer(found);
   };
 
 /** Handles the connections of clients. `serving`: whether the cluster is ready. */
-export function controlOverGrpc(plane: ControlPlane, serving: () => boolean): { enter(socket: Socket): void; stop(): void } {
-  const methods = Object.fromEntries(Object.entries(METHODS).map(([name, method]) => [name, methodOf(plane, method)]));
-  return takeGrpc({ services: [inJson(Control, methods, refusalOf)], serving, tls: plane.common.tls });
+export function createControlGrpcServer(plane: ControlPlane, serving: () => boolean): { enter(socket: Socket): void; stop(): void } {
+  const methods = Object.fromEntries(Object.entries(METHODS).map(([name, method]) => [name, createMethodHandler(plane, method)]));
+  return takeGrpc({ services: [inJson(Control, methods, toGrpcError)], serving, tls: plane.common.tls });
 }

@@ -1,7 +1,7 @@
 /** The methods of `mockube.v1.Control`. Each calls an HTTP route; the entries here say where the names differ. */
 import type { Control } from "../../../grpc/generated/mockube/v1/control_pb.js";
 import type { GrpcJson } from "../../../grpc/json.js";
-import { delayOf, FAULT_OPTION_TYPES } from "../../../server/faults/options.js";
+import { parseDelay, FAULT_OPTION_TYPES } from "../../../server/faults/options.js";
 import type { AuditEvent } from "../../../server/audit/index.js";
 
 export interface ControlMethod {
@@ -21,16 +21,16 @@ interface FaultMessage {
 
 function faultOption(name: string, value: GrpcJson): GrpcJson {
   const type = FAULT_OPTION_TYPES.get(name);
-  if (type === "duration") return `${delayOf(value as number | string) / 1000}s`;
+  if (type === "duration") return `${parseDelay(value as number | string) / 1000}s`;
   return type === "list" && !Array.isArray(value) ? [value] : value;
 }
 
-function faultOf({ options, ...rest }: FaultMessage): GrpcJson {
+function toFaultMessage({ options, ...rest }: FaultMessage): GrpcJson {
   const given = Object.entries(options).filter(([, value]) => value !== undefined);
   return { ...rest, options: Object.fromEntries(given.map(([name, value]) => [name, faultOption(name, value)])) };
 }
 
-export function requestOf(event: AuditEvent): GrpcJson {
+export function toRequestMessage(event: AuditEvent): GrpcJson {
   const { verb, user, impersonatedUser, userAgent = "", objectRef, requestURI, responseStatus, requestReceivedTimestamp } = event;
   const { apiGroup, resource = "", subresource = "", namespace = "", name = "" } = objectRef ?? {};
   return {
@@ -63,9 +63,9 @@ export const METHODS: Readonly<Record<Capitalize<keyof typeof Control.method>, C
   AdvanceClock: { route: "POST clock/advance" },
   SettleClock: { route: "POST clock/settle" },
   AddFault: { route: "POST faults" },
-  ListFaults: { route: "GET faults", answer: ({ faults }: { readonly faults: readonly FaultMessage[] }) => ({ faults: faults.map(faultOf) }) },
+  ListFaults: { route: "GET faults", answer: ({ faults }: { readonly faults: readonly FaultMessage[] }) => ({ faults: faults.map(toFaultMessage) }) },
   RemoveFault: { route: "DELETE faults" },
-  ListRequests: { route: "GET requests/recorded", answer: ({ items, dropped }) => ({ requests: items.map(requestOf), dropped }) },
+  ListRequests: { route: "GET requests/recorded", answer: ({ items, dropped }) => ({ requests: items.map(toRequestMessage), dropped }) },
   ClearRequests: { route: "POST requests/recorded" },
   WatchRequests: { route: "GET requests" },
   CreateUser: { route: "POST users", names: { groups: "group", lifetime: "for" } },

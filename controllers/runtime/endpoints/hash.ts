@@ -66,7 +66,7 @@ export const dumpSubset = (s: Subset): string =>
   `(v1.EndpointSubset){Addresses:${list("v1.EndpointAddress", s.addresses, addressFields)} NotReadyAddresses:${list("v1.EndpointAddress", s.notReadyAddresses, addressFields)} Ports:${list("v1.EndpointPort", s.ports, subsetPortFields)}}`;
 
 /** Sorts by the hash of each item's dump. */
-export function byHash<T>(items: readonly T[], dump: (item: T) => string): T[] {
+export function sortByHash<T>(items: readonly T[], dump: (item: T) => string): T[] {
   if (items.length < 2) return [...items];
   return items
     .map((item) => ({ item, hash: fnv128a(dump(item)) }))

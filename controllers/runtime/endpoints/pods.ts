@@ -4,7 +4,7 @@
  */
 import type { Informer } from "../../../client/client.js";
 import type { KubeObject } from "../../../kinds/object.js";
-import { indexBySelector, selectedIn } from "../selected.js";
+import { indexBySelector, listByLabels } from "../selected.js";
 import { parseTime, timestamp } from "../time.js";
 
 export interface ServicePort {
@@ -15,16 +15,16 @@ export interface ServicePort {
   readonly appProtocol?: string;
 }
 
-export const IS_HEADLESS = "service.kubernetes.io/headless";
+export const HEADLESS_SERVICE_LABEL = "service.kubernetes.io/headless";
 /** How long the endpoints of a service may lag behind changes of its pods, in real milliseconds. */
-export const ENDPOINTS_PATIENCE_MS = 50;
+export const ENDPOINTS_BATCH_PERIOD_MS = 50;
 /** Services with fewer endpoints are updated at once, as upstream does: a delay pays for large services only. */
-export const ENDPOINTS_WORTH_WAITING = 16;
+export const MIN_ENDPOINTS_TO_BATCH = 16;
 /** Writing an endpoint takes as long as this many looks at a pod. */
 export const ENDPOINT_WEIGHT = 4;
-export const LAST_CHANGE = "endpoints.kubernetes.io/last-change-trigger-time";
+export const LAST_CHANGE_TRIGGER_TIME = "endpoints.kubernetes.io/last-change-trigger-time";
 
-const terminal = (pod: KubeObject): boolean => pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
+const isTerminal = (pod: KubeObject): boolean => pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
 const readyCondition = (pod: KubeObject): { status: string; lastTransitionTime?: string } | undefined =>
   (pod.status?.conditions ?? []).find((c: { type: string }) => c.type === "Ready");
 
@@ -32,11 +32,11 @@ export const isReady = (pod: KubeObject): boolean => readyCondition(pod)?.status
 export const podIPs = (pod: KubeObject): string[] => (pod.status?.podIPs ?? []).map((p: { ip: string }) => p.ip);
 
 /** ShouldPodBeInEndpoints. */
-export const belongsInEndpoints = (pod: KubeObject, terminatingToo: boolean): boolean =>
-  !terminal(pod) && Boolean(pod.status?.podIP || pod.status?.podIPs?.length) && (terminatingToo || !pod.metadata.deletionTimestamp);
+export const shouldPodBeInEndpoints = (pod: KubeObject, terminatingToo: boolean): boolean =>
+  !isTerminal(pod) && Boolean(pod.status?.podIP || pod.status?.podIPs?.length) && (terminatingToo || !pod.metadata.deletionTimestamp);
 
 /** The pod's hostname under the service's name, if it has one (ShouldSetHostname). */
-export const hostnameIn = (pod: KubeObject, service: KubeObject): string | undefined =>
+export const endpointHostname = (pod: KubeObject, service: KubeObject): string | undefined =>
   pod.spec?.hostname && pod.spec.subdomain === service.metadata.name && pod.metadata.namespace === service.metadata.namespace ? pod.spec.hostname : undefined;
 
 /** The pod's port for a port of the service; undefined when the pod has no port of that name (FindPort). */
@@ -57,7 +57,7 @@ export function findPort(pod: KubeObject, port: ServicePort): number | undefined
 export const isHeadless = (service: KubeObject): boolean => !service.spec?.clusterIP || service.spec.clusterIP === "None";
 
 /** Whether the controllers manage the service's endpoints. An empty selector counts as none, as protobuf does not keep it. */
-export const hasEndpoints = (service: KubeObject): boolean => service.spec?.type !== "ExternalName" && Object.keys(service.spec?.selector ?? {}).length > 0;
+export const hasManagedEndpoints = (service: KubeObject): boolean => service.spec?.type !== "ExternalName" && Object.keys(service.spec?.selector ?? {}).length > 0;
 
 export function selects(selector: Readonly<Record<string, string>>, labels: Readonly<Record<string, string>> | undefined): boolean {
   for (const key in selector) if (labels?.[key] !== selector[key]) return false;
@@ -65,18 +65,18 @@ export function selects(selector: Readonly<Record<string, string>>, labels: Read
 }
 
 /** The pods that a service selects, sorted by name. */
-export const podsOf = (pods: Informer, { metadata, spec }: KubeObject): KubeObject[] =>
-  selectedIn(pods, metadata.namespace ?? "", spec.selector, (pod) => selects(spec.selector, pod.metadata.labels));
+export const podsForService = (pods: Informer, { metadata, spec }: KubeObject): KubeObject[] =>
+  listByLabels(pods, metadata.namespace ?? "", spec.selector, (pod) => selects(spec.selector, pod.metadata.labels));
 
 /** Whether an update of a pod can matter to endpoints (podEndpointsChanged). */
-export function podMatters(pod: KubeObject, old: KubeObject): boolean {
-  if (pod.metadata.deletionTimestamp !== old.metadata.deletionTimestamp || isReady(pod) !== isReady(old) || terminal(pod) !== terminal(old)) return true;
+export function podEndpointsChanged(pod: KubeObject, old: KubeObject): boolean {
+  if (pod.metadata.deletionTimestamp !== old.metadata.deletionTimestamp || isReady(pod) !== isReady(old) || isTerminal(pod) !== isTerminal(old)) return true;
   if (pod.spec?.hostname !== old.spec?.hostname || pod.spec?.subdomain !== old.spec?.subdomain) return true;
   if (podIPs(pod).join() !== podIPs(old).join()) return true;
-  return labelsMoved(pod, old);
+  return labelsChanged(pod, old);
 }
 
-export function labelsMoved(a: KubeObject, b: KubeObject): boolean {
+export function labelsChanged(a: KubeObject, b: KubeObject): boolean {
   const [x, y] = [a.metadata.labels ?? {}, b.metadata.labels ?? {}];
   const keys = Object.keys(x);
   return keys.length !== Object.keys(y).length || keys.some((k) => x[k] !== y[k]);
@@ -85,11 +85,11 @@ export function labelsMoved(a: KubeObject, b: KubeObject): boolean {
 /** Returns a function that finds the services that select a pod. */
 export function indexServices(services: Informer): (pod: KubeObject) => KubeObject[] {
   const near = indexBySelector(services, (service) => service.spec?.selector);
-  return (pod) => near(pod).filter((service) => hasEndpoints(service) && selects(service.spec.selector, pod.metadata.labels));
+  return (pod) => near(pod).filter((service) => hasManagedEndpoints(service) && selects(service.spec.selector, pod.metadata.labels));
 }
 
 /** Remembers the last seen times of each service, and returns which change caused an update: the earliest of the new times, RFC 3339, or undefined. */
-export class TriggerTimes {
+export class TriggerTimeTracker {
   private readonly seen = new Map<string, { service: number; pods: Map<string, number> }>();
 
   next(key: string, service: KubeObject, pods: readonly KubeObject[]): string | undefined {
@@ -110,7 +110,7 @@ export class TriggerTimes {
   }
 
   /** How many pods with a Ready condition the service had last. */
-  countOf(key: string): number {
+  podCount(key: string): number {
     return this.seen.get(key)?.pods.size ?? 0;
   }
 

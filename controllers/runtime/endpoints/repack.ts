@@ -1,4 +1,4 @@
-import { byHash, dumpSubset, dumpSubsetPort, type Subset, type SubsetAddress, type SubsetPort } from "./hash.js";
+import { sortByHash, dumpSubset, dumpSubsetPort, type Subset, type SubsetAddress, type SubsetPort } from "./hash.js";
 
 interface SubsetGroup {
   readonly ports: SubsetPort[];
@@ -49,8 +49,8 @@ export function repackSubsets(subsets: readonly Subset[]): Subset[] {
     return {
       ...(ready.length > 0 ? { addresses: ready.sort(byAddress) } : {}),
       ...(notReady.length > 0 ? { notReadyAddresses: notReady.sort(byAddress) } : {}),
-      ...(list.length > 0 ? { ports: byHash(list, dumpSubsetPort) } : {}),
+      ...(list.length > 0 ? { ports: sortByHash(list, dumpSubsetPort) } : {}),
     };
   });
-  return byHash(packed, dumpSubset);
+  return sortByHash(packed, dumpSubset);
 }

@@ -2,7 +2,7 @@
 import type { VolumeAttachment } from "../../runtime/api.js";
 
 export { CSI_DRIVERS, type CSIDriver, VOLUME_ATTACHMENTS, type VolumeAttachment } from "../../runtime/api.js";
-export { type Attachable, attachableOf, csiVolumeOf, isControllerAttached } from "../../runtime/attachables.js";
+export { type AttachableVolume, getAttachableVolume, translateToCsi, isControllerAttached } from "../../runtime/attachables.js";
 
 /** The indexes of attachments by their volume, and by their node. */
 export const BY_VOLUME = "attachments.volume";

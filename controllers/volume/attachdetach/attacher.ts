@@ -3,10 +3,10 @@
  * util.go).
  */
 import type { Client } from "../../../client/client.js";
-import { isNotFound, messageOf, unless } from "../../runtime/errors.js";
+import { isNotFound, errorMessage, ignoreErrors } from "../../runtime/errors.js";
 import { timestamp } from "../../runtime/time.js";
 import type { ControllerContext } from "../../runtime/types.js";
-import { changeObject } from "../../runtime/writes.js";
+import { modifyIfSameUid } from "../../runtime/writes.js";
 import { hasFinalizer, type PersistentVolume, VOLUMES, withFinalizer, withoutFinalizer } from "../api.js";
 import type { VolumeDriver, Drivers } from "../driver/driver.js";
 import { BY_VOLUME, VOLUME_ATTACHMENTS, type VolumeAttachment } from "./api.js";
@@ -30,7 +30,7 @@ export class ExternalAttacher {
   }
 
   private change(attachment: VolumeAttachment, change: (now: VolumeAttachment) => VolumeAttachment | undefined, subresource = ""): Promise<VolumeAttachment> {
-    return changeObject(this.client.resource<VolumeAttachment>(VOLUME_ATTACHMENTS), attachment, change, subresource);
+    return modifyIfSameUid(this.client.resource<VolumeAttachment>(VOLUME_ATTACHMENTS), attachment, change, subresource);
   }
 
   /** `name` is the attachment's. */
@@ -79,7 +79,7 @@ export class ExternalAttacher {
       );
     } catch (error) {
       if (isNotFound(error)) throw error;
-      const attachError = { message: messageOf(error), time: timestamp(this.ctx.clock.now()) };
+      const attachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
       await this.change(attachment, (now) => ({ ...now, status: { ...now.status, attached: false, attachError } }), "status");
       throw error;
     }
@@ -94,7 +94,7 @@ export class ExternalAttacher {
       const volume = source.persistentVolumeName ? this.informers.volumes.get("", source.persistentVolumeName) : undefined;
       if (volume) await driver.detach?.(volume, nodeName);
     } catch (error) {
-      const detachError = { message: messageOf(error), time: timestamp(this.ctx.clock.now()) };
+      const detachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
       await this.change(attachment, (now) => ({ ...now, status: { attached: now.status?.attached ?? false, ...now.status, detachError } }), "status");
       throw error;
     }
@@ -109,7 +109,7 @@ export class ExternalAttacher {
     for (const finalizer of volume.metadata.finalizers ?? []) {
       if (!finalizer.startsWith("external-attacher/")) continue;
       const detached = (now: PersistentVolume): PersistentVolume | undefined => (hasFinalizer(now, finalizer) ? withoutFinalizer(now, finalizer) : undefined);
-      await changeObject(this.client.resource<PersistentVolume>(VOLUMES), volume, detached).catch(unless(isNotFound));
+      await modifyIfSameUid(this.client.resource<PersistentVolume>(VOLUMES), volume, detached).catch(ignoreErrors(isNotFound));
     }
   }
 }

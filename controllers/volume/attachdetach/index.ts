@@ -6,7 +6,7 @@ import { CHANGES_ONLY } from "../../../client/client.js";
 import { keyOf } from "../../runtime/api.js";
 import { isNodeReady } from "../../runtime/nodes.js";
 import { indexByNode } from "../../runtime/podutil.js";
-import { createQueue, stoppable } from "../../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../../runtime/queue.js";
 import type { Controller, WorkQueue } from "../../runtime/types.js";
 import {
   CLAIMS,
@@ -27,7 +27,7 @@ import {
   BY_VOLUME,
   CSI_DRIVERS,
   type CSIDriver,
-  csiVolumeOf,
+  translateToCsi,
   isControllerAttached,
   nodeKeys,
   VOLUME_ATTACHMENTS,
@@ -58,7 +58,7 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
     const controller = new AttachDetach(ctx, { pods, nodes, claims, volumes, drivers, attachments });
     const attacher = new ExternalAttacher(ctx, { volumes, attachments }, played);
     const queue = (name: string, reconcile: (key: string) => ReturnType<AttachDetach["syncVolume"]>): WorkQueue =>
-      createQueue(ctx, { name, workers: WORKERS, reconcile });
+      createWorkQueue(ctx, { name, workers: WORKERS, reconcile });
     const volumeQueue = queue("attachdetach volumes", (key) => controller.syncVolume(key));
     const nodeQueue = queue("attachdetach nodes", async (key) => void (await controller.syncNode(key)));
     const attachQueue = queue("external-attacher attachments", async (key) => void (await attacher.syncAttachment(key)));
@@ -76,7 +76,7 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
       for (const attachment of attachments.byIndex(BY_NODE, name)) for (const volume of volumeKeys(attachment)) volumeQueue.add(volume);
     };
     const lookAtVolume = (volume: PersistentVolume): void => {
-      if (!csiVolumeOf(volume)) return;
+      if (!translateToCsi(volume)) return;
       volumeQueue.add(volume.metadata.name ?? "");
       if (volume.metadata.deletionTimestamp) releaseQueue.add(volume.metadata.name ?? "");
     };
@@ -90,7 +90,7 @@ export const createAttachDetachController = (played: Drivers): Controller => ({
       attachQueue.add(attachment.metadata.name ?? "");
     };
     const lookAtDriver = (driver: CSIDriver): void => {
-      for (const volume of volumes.list()) if (csiVolumeOf(volume)?.driver === driver.metadata.name) lookAtVolume(volume);
+      for (const volume of volumes.list()) if (translateToCsi(volume)?.driver === driver.metadata.name) lookAtVolume(volume);
     };
     const taints = (node: Node): string => (node.spec.taints ?? []).map((taint) => taint.key).join();
     const inUse = (node: Node): string => (node.status?.volumesInUse ?? []).join();

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { isNodeReady } from "../../runtime/nodes.js";
 import { isPodTerminal, isTerminating } from "../../runtime/podutil.js";
 import { keyOf, type Node, type PersistentVolume, type Pod } from "../api.js";
-import type { Attachable, VolumeAttachment } from "./api.js";
+import type { AttachableVolume, VolumeAttachment } from "./api.js";
 
 /** How long the controller waits for an unhealthy node to unmount a volume. */
 export const MAX_WAIT_FOR_UNMOUNT_MS = 6 * 60_000;
@@ -17,7 +17,7 @@ const MAX_BACKOFF_MS = 2 * 60_000 + 2_000;
 const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
 /** The name of the VolumeAttachment of a volume to a node. */
-export const attachmentName = ({ driver, handle }: Attachable, node: string): string =>
+export const attachmentName = ({ driver, handle }: AttachableVolume, node: string): string =>
   `csi-${createHash("sha256").update(`${handle}${driver}${node}`).digest("hex")}`;
 
 /** Whether a pod needs its volumes on its node. It does not when it has ended, or is being deleted and no container runs. Source: IsPodTerminated. */
@@ -33,11 +33,11 @@ export function allowsMultiAttach({ spec: { accessModes = [] } }: PersistentVolu
 }
 
 /** Whether the node's status lists the volume as in use; false for a node that is gone. */
-export const isInUse = (node: Node | undefined, { uniqueName }: Attachable): boolean => node?.status?.volumesInUse?.includes(uniqueName) ?? false;
+export const isInUse = (node: Node | undefined, { uniqueName }: AttachableVolume): boolean => node?.status?.volumesInUse?.includes(uniqueName) ?? false;
 
 export interface AttachFacts {
   readonly volume: PersistentVolume;
-  readonly attachable: Attachable;
+  readonly attachable: AttachableVolume;
   /** Pods that need the volume, on nodes whose volumes the controller attaches. */
   readonly pods: readonly Pod[];
   /** The volume's attachments that this controller made. */

@@ -1,17 +1,17 @@
 /** Makes and deletes VolumeAttachments, writes Events about them, and keeps the list of attached volumes in the Nodes' status. */
 import type { Client, Informer } from "../../../client/client.js";
 import { controllerClient } from "../../runtime/context.js";
-import { isAlreadyExists, isNotFound, unless } from "../../runtime/errors.js";
+import { isAlreadyExists, isNotFound, ignoreErrors } from "../../runtime/errors.js";
 import { parseTime } from "../../runtime/time.js";
 import type { ControllerContext, ReconcileResult, EventRecorder } from "../../runtime/types.js";
 import { NODES, type Node, type PersistentVolume, type PersistentVolumeClaim, PODS_BY_CLAIM, type Pod } from "../api.js";
 import {
-  type Attachable,
-  attachableOf,
+  type AttachableVolume,
+  getAttachableVolume,
   BY_NODE,
   BY_VOLUME,
   type CSIDriver,
-  csiVolumeOf,
+  translateToCsi,
   isControllerAttached,
   VOLUME_ATTACHMENTS,
   type VolumeAttachment,
@@ -30,7 +30,7 @@ export interface AttachInformers {
 const nameOf = (object: { metadata: { name?: string } }): string => object.metadata.name ?? "";
 
 /** Attachments that other clients made under other names are not changed. */
-const isOurs = (attachment: VolumeAttachment, attachable: Attachable): boolean =>
+const isOurs = (attachment: VolumeAttachment, attachable: AttachableVolume): boolean =>
   nameOf(attachment) === attachmentName(attachable, attachment.spec.nodeName) && attachment.spec.attacher === attachable.driver;
 
 export class AttachDetach {
@@ -74,9 +74,9 @@ export class AttachDetach {
   async syncVolume(name: string): Promise<ReconcileResult> {
     const { volumes, attachments, nodes, drivers } = this.informers;
     const volume = volumes.get("", name);
-    const known = volume && csiVolumeOf(volume);
+    const known = volume && translateToCsi(volume);
     if (!volume || !known) return undefined;
-    const attachable = attachableOf(volume, (driver) => drivers.get("", driver));
+    const attachable = getAttachableVolume(volume, (driver) => drivers.get("", driver));
     const now = this.ctx.clock.now();
     const ours = attachments.byIndex(BY_VOLUME, name).filter((a) => isOurs(a, known));
     const pods = attachable ? this.usersOf(volume) : [];
@@ -106,18 +106,18 @@ export class AttachDetach {
     return Number.isFinite(again) ? { requeueAfterMs: again, ...(plan.again === undefined ? { periodic: "periodic" as const } : {}) } : undefined;
   }
 
-  private async attach(volume: PersistentVolume, attachable: Attachable, node: string): Promise<void> {
+  private async attach(volume: PersistentVolume, attachable: AttachableVolume, node: string): Promise<void> {
     const attachment: VolumeAttachment = {
       apiVersion: "storage.k8s.io/v1",
       kind: "VolumeAttachment",
       metadata: { name: attachmentName(attachable, node) },
       spec: { attacher: attachable.driver, nodeName: node, source: { persistentVolumeName: nameOf(volume) } },
     };
-    await this.client.resource<VolumeAttachment>(VOLUME_ATTACHMENTS).create("", attachment).catch(unless(isAlreadyExists));
+    await this.client.resource<VolumeAttachment>(VOLUME_ATTACHMENTS).create("", attachment).catch(ignoreErrors(isAlreadyExists));
   }
 
   /** Removes the volume from the node's status first, so that the kubelet stops using it. */
-  private async detach(attachment: VolumeAttachment, attachable: Attachable): Promise<void> {
+  private async detach(attachment: VolumeAttachment, attachable: AttachableVolume): Promise<void> {
     const name = nameOf(attachment);
     this.leaving.add(name);
     try {
@@ -130,7 +130,7 @@ export class AttachDetach {
   }
 
   /** Writes Events about an attachment that fails, or that its driver does not answer. Returns the milliseconds until the next Event. */
-  private watchAttempt(attachment: VolumeAttachment, volume: PersistentVolume, { driver, handle }: Attachable, pods: readonly Pod[]): number {
+  private watchAttempt(attachment: VolumeAttachment, volume: PersistentVolume, { driver, handle }: AttachableVolume, pods: readonly Pod[]): number {
     const name = nameOf(attachment);
     const users = pods.filter((pod) => pod.spec.nodeName === attachment.spec.nodeName);
     if (attachment.status?.attached || attachment.metadata.deletionTimestamp || users.length === 0) {
@@ -173,7 +173,7 @@ export class AttachDetach {
         },
         { subresource: "status" },
       )
-      .catch(unless(isNotFound));
+      .catch(ignoreErrors(isNotFound));
   }
 
   /** Updates the node's list from its attachments, and writes an Event for the pods of each new volume. */
@@ -182,7 +182,7 @@ export class AttachDetach {
     const attached = new Map<string, PersistentVolume>();
     for (const a of this.informers.attachments.byIndex(BY_NODE, name)) {
       const volume = this.informers.volumes.get("", a.spec.source.persistentVolumeName ?? "");
-      const attachable = volume && csiVolumeOf(volume);
+      const attachable = volume && translateToCsi(volume);
       if (!volume || !attachable || !isOurs(a, attachable) || !a.status?.attached || a.metadata.deletionTimestamp || this.leaving.has(nameOf(a))) continue;
       attached.set(attachable.uniqueName, volume);
     }

@@ -1,6 +1,6 @@
 /** Protects a VolumeAttributesClass while a claim or a volume names it. Source: pkg/controller/volume/vacprotection. */
-import { isNotFound, unless } from "../../runtime/errors.js";
-import { createQueue, stoppable } from "../../runtime/queue.js";
+import { isNotFound, ignoreErrors } from "../../runtime/errors.js";
+import { createWorkQueue, stoppable } from "../../runtime/queue.js";
 import type { Controller } from "../../runtime/types.js";
 import { ATTRIBUTES_CLASSES, type AttributesClass, CLAIMS, type PersistentVolume, type PersistentVolumeClaim, VOLUMES } from "../api.js";
 
@@ -33,7 +33,7 @@ export const attributesClassProtectionController: Controller = {
     claims.addIndex(INDEX, claimClasses);
     volumes.addIndex(INDEX, volumeClasses);
     const inUse = (name: string): boolean => claims.byIndex(INDEX, name).length > 0 || volumes.byIndex(INDEX, name).length > 0;
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "vacprotection",
       reconcile: async (name) => {
         const found = classes.get("", name);
@@ -45,7 +45,7 @@ export const attributesClassProtectionController: Controller = {
             const finalizers = planFinalizers(now, inUse(name));
             return finalizers && { ...now, metadata: { ...now.metadata, finalizers } };
           })
-          .catch(unless(isNotFound));
+          .catch(ignoreErrors(isNotFound));
       },
     });
     const look = (found: AttributesClass): void => {

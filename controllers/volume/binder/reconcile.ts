@@ -1,7 +1,7 @@
 /** Carries out the binder's plans: syncClaim, syncVolume, reclaiming, and the in-tree provisioner. */
 
 import type { Client, Informer } from "../../../client/client.js";
-import { isAlreadyExists, isNotFound, messageOf } from "../../runtime/errors.js";
+import { isAlreadyExists, isNotFound, errorMessage } from "../../runtime/errors.js";
 import type { DecisionNotes } from "../../runtime/journal.js";
 import { isPodTerminal } from "../../runtime/podutil.js";
 import type { ControllerContext, EventRecorder } from "../../runtime/types.js";
@@ -109,7 +109,7 @@ export class Binder {
         return;
       case "provision":
         return this.provision(claim, action.storageClass, action.className).catch((error: unknown) => {
-          this.claimNotes.state(key, [failedFor(planned, messageOf(error))]);
+          this.claimNotes.state(key, [failedFor(planned, errorMessage(error))]);
           throw error;
         });
       case "fail":
@@ -260,7 +260,7 @@ export class Binder {
       await this.client.resource<PersistentVolume>(VOLUMES).create("", hostPathVolume(claim, storageClass, name, path));
     } catch (error) {
       if (isAlreadyExists(error)) return;
-      this.failed(claim, `Error creating provisioned PV object for claim ${keyOf(claim)}: ${messageOf(error)}. Deleting the volume.`);
+      this.failed(claim, `Error creating provisioned PV object for claim ${keyOf(claim)}: ${errorMessage(error)}. Deleting the volume.`);
       await this.directories.remove(name);
       throw error;
     }
@@ -303,7 +303,7 @@ export class Binder {
     try {
       await deleteHostPath(now, this.directories);
     } catch (error) {
-      await this.fail(now, "VolumeFailedDelete", messageOf(error));
+      await this.fail(now, "VolumeFailedDelete", errorMessage(error));
       throw error;
     }
     try {

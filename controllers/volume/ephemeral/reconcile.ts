@@ -1,7 +1,7 @@
 /** Makes the claims of generic ephemeral volumes, owned by their pod. Source: pkg/controller/volume/ephemeral/controller.go. */
 import type { Informer, ResourceClient } from "../../../client/client.js";
 import { withGvk } from "../../runtime/api.js";
-import { messageOf } from "../../runtime/errors.js";
+import { errorMessage } from "../../runtime/errors.js";
 import type { ControllerContext, EventRecorder } from "../../runtime/types.js";
 import { CLAIMS, claimIsForPod, claimNameOf, type PersistentVolumeClaim, type Pod, splitKey } from "../api.js";
 
@@ -48,10 +48,10 @@ export class EphemeralVolumes {
             spec: template.spec,
           });
         } catch (error) {
-          throw new Error(`create PVC ${claimName}: ${messageOf(error)}`, { cause: error });
+          throw new Error(`create PVC ${claimName}: ${errorMessage(error)}`, { cause: error });
         }
       } catch (error) {
-        this.events.event(withGvk(pod, { apiVersion: "v1", kind: "Pod" }), "Warning", "FailedBinding", `ephemeral volume ${volume.name}: ${messageOf(error)}`);
+        this.events.event(withGvk(pod, { apiVersion: "v1", kind: "Pod" }), "Warning", "FailedBinding", `ephemeral volume ${volume.name}: ${errorMessage(error)}`);
         throw error;
       }
     }

@@ -3,7 +3,7 @@
  * pkg/controller/expand_and_recover.go, resize_status.go.
  */
 import type { PersistentVolumeClaimCondition } from "../../../kinds/schema/api/core.v1.js";
-import { mergeResizeConditions, NODE_EXPANSION_NOT_REQUIRED, resizeFinished, resizeState, resizeStates, withClaimStatus } from "../../runtime/claimresize.js";
+import { mergeResizeConditions, NODE_EXPANSION_NOT_REQUIRED, markResizeFinished, resizeState, resizeStates, withClaimStatus } from "../../runtime/claimresize.js";
 import { amount } from "../amount.js";
 import { hasAnnotation, type PersistentVolume, type PersistentVolumeClaim, PRE_RESIZE_CAPACITY } from "../api.js";
 import { requestedStorage, volumeCapacity } from "../match.js";
@@ -90,7 +90,7 @@ export function nodeResizePending(claim: PersistentVolumeClaim, at: string): Per
 
 /** The driver has completed the expansion. The annotation tells this to the kubelets. */
 export function resizeDone(claim: PersistentVolumeClaim, size: string): PersistentVolumeClaim {
-  const done = resizeFinished(claim, size);
+  const done = markResizeFinished(claim, size);
   return { ...done, metadata: { ...done.metadata, annotations: { ...done.metadata.annotations, [NODE_EXPANSION_NOT_REQUIRED]: "true" } } };
 }
 

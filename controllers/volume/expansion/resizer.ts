@@ -2,7 +2,7 @@
 import type { Informer } from "../../../client/client.js";
 import { exponentialBackoff } from "../../runtime/backoff.js";
 import { resizeState } from "../../runtime/claimresize.js";
-import { messageOf } from "../../runtime/errors.js";
+import { errorMessage } from "../../runtime/errors.js";
 import { isPodTerminal } from "../../runtime/podutil.js";
 import { timestamp } from "../../runtime/time.js";
 import type { ControllerContext, ReconcileResult } from "../../runtime/types.js";
@@ -131,7 +131,7 @@ export class Resizer {
       grown = await driver.expand({ volume, size: plan.size });
     } catch (error) {
       await this.failed(key, claim, error);
-      const text = `resize volume "${volume.metadata.name}" by resizer "${driver.name}" failed: ${messageOf(error)}`;
+      const text = `resize volume "${volume.metadata.name}" by resizer "${driver.name}" failed: ${errorMessage(error)}`;
       events.event(asClaim(claim), "Warning", "VolumeResizeFailed", text);
       return true;
     }
@@ -159,7 +159,7 @@ export class Resizer {
     this.finalErrors.add(key);
     const infeasible = DriverError.isInfeasible(error);
     if (!infeasible) this.pauses.end(key);
-    await this.write.claimStatusAs(claim, (now) => resizeFailed(now, messageOf(error), infeasible, this.at()));
+    await this.write.claimStatusAs(claim, (now) => resizeFailed(now, errorMessage(error), infeasible, this.at()));
   }
 
   private isInUse = (key: string): boolean => this.informers.pods.byIndex(PODS_BY_CLAIM, key).some((pod) => !isPodTerminal(pod));

@@ -1,6 +1,6 @@
 /** Adds and removes the protecting finalizers. */
 import type { Informer } from "../../../client/client.js";
-import { isNotFound, unless } from "../../runtime/errors.js";
+import { isNotFound, ignoreErrors } from "../../runtime/errors.js";
 import type { DecisionNotes } from "../../runtime/journal.js";
 import type { ControllerContext } from "../../runtime/types.js";
 import {
@@ -58,7 +58,7 @@ export class Protection {
     const decide = (now: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
       apply(now, planClaimProtection(now, this.pods.byIndex(PODS_BY_CLAIM, key)), CLAIM_PROTECTION);
     // The object may be gone with its last finalizer, which is no error.
-    await this.claimWriter.claim(claim, decide).catch(unless(isNotFound));
+    await this.claimWriter.claim(claim, decide).catch(ignoreErrors(isNotFound));
   }
 
   async syncVolume(name: string): Promise<void> {
@@ -69,6 +69,6 @@ export class Protection {
       return;
     }
     this.volumeNotes.state(name);
-    await this.volumeWriter.volume(volume, (now) => apply(now, planVolumeProtection(now), VOLUME_PROTECTION)).catch(unless(isNotFound));
+    await this.volumeWriter.volume(volume, (now) => apply(now, planVolumeProtection(now), VOLUME_PROTECTION)).catch(ignoreErrors(isNotFound));
   }
 }

@@ -2,7 +2,7 @@
  * A provisioner alone, for clusters whose other volume controllers run elsewhere. It serves the nodes of this process, as a CSI driver does that is deployed on
  * each node. Source: external-provisioner, `--node-deployment`.
  */
-import { createQueue, stoppable } from "../../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../../runtime/queue.js";
 import type { Controller, Timer } from "../../runtime/types.js";
 import {
   annotation,
@@ -40,8 +40,8 @@ export const createNodeProvisioner = (drivers: Drivers): Controller => ({
     const nodes = ctx.informers.informer<Node>(NODES);
     claims.addIndex(CLAIMS_BY_SOURCE, sourceKeys);
     const provisioner = new ExternalProvisioner(ctx, { claims, volumes, classes, attributesClasses, nodes }, drivers);
-    const provision = createQueue(ctx, { name: "node-provisioner claims", workers: WORKERS, reconcile: (key) => provisioner.syncClaim(key) });
-    const remove = createQueue(ctx, { name: "node-provisioner volumes", workers: WORKERS, reconcile: (name) => provisioner.syncVolume(name) });
+    const provision = createWorkQueue(ctx, { name: "node-provisioner claims", workers: WORKERS, reconcile: (key) => provisioner.syncClaim(key) });
+    const remove = createWorkQueue(ctx, { name: "node-provisioner volumes", workers: WORKERS, reconcile: (name) => provisioner.syncVolume(name) });
 
     const onClaim = (claim: PersistentVolumeClaim): void => {
       if (!claim.spec.volumeName && nodes.get("", annotation(claim, SELECTED_NODE) ?? "")) provision.add(keyOf(claim));

@@ -3,7 +3,7 @@
  * sigs.k8s.io/sig-storage-lib-external-provisioner controller (shouldProvision, shouldDelete).
  */
 import type { Client, Informer } from "../../../client/client.js";
-import { isAlreadyExists, isNotFound, messageOf, unless } from "../../runtime/errors.js";
+import { isAlreadyExists, isNotFound, errorMessage, ignoreErrors } from "../../runtime/errors.js";
 import type { DecisionNotes } from "../../runtime/journal.js";
 import type { ControllerContext, EventRecorder } from "../../runtime/types.js";
 import {
@@ -152,12 +152,12 @@ export class ExternalProvisioner {
       await this.client.resource<PersistentVolume>(VOLUMES).create("", provisionedVolume(request, driver, made));
     } catch (error) {
       if (isAlreadyExists(error)) return;
-      this.notes.state(key, [failedFor(claim, messageOf(error))]);
+      this.notes.state(key, [failedFor(claim, errorMessage(error))]);
       recorder.event(
         asClaim(claim),
         "Warning",
         "ProvisioningFailed",
-        `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${messageOf(error)}`,
+        `failed to provision volume with StorageClass "${storageClass.metadata.name}": ${errorMessage(error)}`,
       );
       throw error;
     }
@@ -178,7 +178,7 @@ export class ExternalProvisioner {
           ? await this.restored(claim, storageClass, wanted.name)
           : claimSource(claim, storageClass, { claim: copied, volume: copied?.spec.volumeName ? volumes.get("", copied.spec.volumeName) : undefined });
     } catch (error) {
-      throw new Error(`error getting handle for DataSource Type ${wanted.kind} by Name ${wanted.name}: ${messageOf(error)}`);
+      throw new Error(`error getting handle for DataSource Type ${wanted.kind} by Name ${wanted.name}: ${errorMessage(error)}`);
     }
     if (copied) await this.write.claim(copied, (now) => (hasFinalizer(now, CLONING_PROTECTION) ? undefined : withFinalizer(now, CLONING_PROTECTION)));
     return source;
@@ -188,13 +188,13 @@ export class ExternalProvisioner {
     const snapshots = this.client.resource<VolumeSnapshot>(SNAPSHOTS);
     const snapshot = await snapshots.get(claim.metadata.namespace ?? "", name).catch((error: unknown) => {
       // client-go names the request where the kind itself is not served
-      const text = messageOf(error);
+      const text = errorMessage(error);
       const request = text === UNSERVED ? ` (get ${SNAPSHOTS.resource}.${SNAPSHOTS.group} ${name})` : "";
       throw new Error(`error getting snapshot ${name} from api server: ${text}${request}`);
     });
     const bound = snapshot.status?.boundVolumeSnapshotContentName;
     const contents = this.client.resource<VolumeSnapshotContent>(SNAPSHOT_CONTENTS);
-    const content = bound === undefined ? undefined : await contents.get("", bound).catch(unless(isNotFound));
+    const content = bound === undefined ? undefined : await contents.get("", bound).catch(ignoreErrors(isNotFound));
     return snapshotSource(claim, storageClass, snapshot, content);
   }
 
@@ -205,7 +205,7 @@ export class ExternalProvisioner {
     if (copy) throw new Error(`PVC '${copy.metadata.name}' is in 'Pending' state, cloning in progress`);
     await this.write
       .claim(claim, (now) => (hasFinalizer(now, CLONING_PROTECTION) ? withoutFinalizer(now, CLONING_PROTECTION) : undefined))
-      .catch(unless(isNotFound));
+      .catch(ignoreErrors(isNotFound));
   }
 
   /** The parameters from the claim's VolumeAttributesClass. Only the sidecars of CSI drivers read them. Source: external-provisioner prepareProvision. */
@@ -256,7 +256,7 @@ export class ExternalProvisioner {
       if (hasFinalizer(now, EXTERNAL_FINALIZER)) await this.write.volume(now, released);
     } catch (error) {
       if (isNotFound(error)) return;
-      this.recorder(driver).event(asVolume(now), "Warning", "VolumeFailedDelete", messageOf(error));
+      this.recorder(driver).event(asVolume(now), "Warning", "VolumeFailedDelete", errorMessage(error));
       throw error;
     }
   }

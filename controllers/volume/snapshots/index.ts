@@ -1,7 +1,7 @@
 /** Volume snapshots: they are custom resources, so everything here begins with their definitions, and ends with them. */
 import type { ResourceRef } from "../../../client/client.js";
 import type { DecisionNotes } from "../../runtime/journal.js";
-import { createQueue, stoppable } from "../../runtime/queue.js";
+import { createWorkQueue, stoppable } from "../../runtime/queue.js";
 import type { ServedResources } from "../../runtime/served.js";
 import type { ControllerContext, RunningController } from "../../runtime/types.js";
 import { keyOf, type PersistentVolumeClaim } from "../api.js";
@@ -48,8 +48,8 @@ function start(ctx: ControllerContext, { claims, volumes, drivers, provision }: 
   };
   const binder = new SnapshotBinder(ctx, informers, notes);
   const snapshotter = new Snapshotter(ctx, informers, drivers);
-  const snapshots = createQueue(ctx, { name: "snapshot-controller", workers: 8, reconcile: (key) => binder.sync(key) });
-  const contents = createQueue(ctx, { name: "csi-snapshotter", workers: 8, reconcile: (key) => snapshotter.sync(key) });
+  const snapshots = createWorkQueue(ctx, { name: "snapshot-controller", workers: 8, reconcile: (key) => binder.sync(key) });
+  const contents = createWorkQueue(ctx, { name: "csi-snapshotter", workers: 8, reconcile: (key) => snapshotter.sync(key) });
   // Informers must not throw, and a definition of the user's own may allow objects without a spec.
   informers.snapshots.addIndex(SNAPSHOTS_BY_CLAIM, ({ metadata, spec }) => {
     const claim = spec?.source?.persistentVolumeClaimName;

@@ -1,11 +1,11 @@
 /** The snapshot controller: binds VolumeSnapshots to their contents. Each step of plan.ts is written to the API, and followed by another look. */
 import type { Client, Informer, ResourceClient } from "../../../client/client.js";
-import { isAlreadyExists, isNotFound, unless } from "../../runtime/errors.js";
+import { isAlreadyExists, isNotFound, ignoreErrors } from "../../runtime/errors.js";
 import type { DecisionNotes } from "../../runtime/journal.js";
-import { quoted, say } from "../../runtime/phrase.js";
+import { verbatim, say } from "../../runtime/phrase.js";
 import { timestamp } from "../../runtime/time.js";
 import type { ControllerContext, EventRecorder, ReconcileResult } from "../../runtime/types.js";
-import { changeObject } from "../../runtime/writes.js";
+import { modifyIfSameUid } from "../../runtime/writes.js";
 import { CLAIMS, hasFinalizer, type PersistentVolume, type PersistentVolumeClaim, splitKey, withFinalizer, withoutFinalizer } from "../api.js";
 import { CLAIMS_BY_SOURCE, sourceKey } from "../provisioner/source.js";
 import {
@@ -52,10 +52,10 @@ export class SnapshotBinder {
     const snapshot = this.informers.snapshots.get(namespace, name);
     const action = snapshot && planSnapshot(snapshot, this.facts(snapshot));
     const because = action && (action.do === "fail" || action.do === "wait") ? action.event.message : undefined;
-    const held = because === undefined ? undefined : { about: { kind: "VolumeSnapshot", namespace, name }, state: say`is not done`, because: quoted(because) };
+    const held = because === undefined ? undefined : { about: { kind: "VolumeSnapshot", namespace, name }, state: say`is not done`, because: verbatim(because) };
     this.notes.state(key, held && [held]);
     if (!snapshot || !action || action.do === "nothing") return undefined;
-    await this.act(snapshot, action).catch(unless(isNotFound));
+    await this.act(snapshot, action).catch(ignoreErrors(isNotFound));
     if (because !== undefined) throw new Error(because);
     // the informers tell of changed snapshots and contents, but not of a claim's finalizers
     return action.do === "protect-claim" || action.do === "release-claim" ? { requeueAfterMs: 0 } : undefined;
@@ -87,23 +87,23 @@ export class SnapshotBinder {
       case "fail":
         return this.fail(snapshot, action.event, action.isReady);
       case "set-class":
-        return changeObject(this.snapshots, snapshot, (now) => ({ ...now, spec: { ...now.spec, volumeSnapshotClassName: action.className } }));
+        return modifyIfSameUid(this.snapshots, snapshot, (now) => ({ ...now, spec: { ...now.spec, volumeSnapshotClassName: action.className } }));
       case "set-finalizers":
-        return changeObject(this.snapshots, snapshot, (now) => ({ ...now, metadata: { ...now.metadata, finalizers: [...action.finalizers] } }));
+        return modifyIfSameUid(this.snapshots, snapshot, (now) => ({ ...now, metadata: { ...now.metadata, finalizers: [...action.finalizers] } }));
       case "protect-claim":
       case "release-claim":
         return this.protect(action.claim, action.do === "protect-claim");
       case "create-content":
-        await this.contents.create("", action.content).catch(unless(isAlreadyExists));
+        await this.contents.create("", action.content).catch(ignoreErrors(isAlreadyExists));
         return this.note(snapshot, {
           type: "Normal",
           reason: "CreatingSnapshot",
           message: `Waiting for a snapshot ${snapshot.metadata.namespace}/${snapshot.metadata.name} to be created by the CSI driver.`,
         });
       case "bind-content":
-        return changeObject(this.contents, action.content, (now) => bound(now, snapshot));
+        return modifyIfSameUid(this.contents, action.content, (now) => bound(now, snapshot));
       case "mark-content":
-        return changeObject(this.contents, action.content, ({ metadata, ...now }) => ({
+        return modifyIfSameUid(this.contents, action.content, ({ metadata, ...now }) => ({
           ...now,
           metadata: { ...metadata, annotations: { ...metadata.annotations, [BEING_DELETED]: "yes" } },
         }));
@@ -111,7 +111,7 @@ export class SnapshotBinder {
         return this.contents.delete("", action.content.metadata.name ?? "", { preconditions: { uid: action.content.metadata.uid } });
       case "set-status":
         for (const event of action.events) this.note(snapshot, event);
-        return changeObject(this.snapshots, snapshot, (now) => ({ ...now, status: action.status }), "status");
+        return modifyIfSameUid(this.snapshots, snapshot, (now) => ({ ...now, status: action.status }), "status");
     }
   }
 
@@ -120,13 +120,13 @@ export class SnapshotBinder {
     if (snapshot.status?.error?.message === event.message) return;
     const error = { time: timestamp(this.ctx.clock.now()), message: event.message };
     const status = { ...snapshot.status, error, ...(!isReady && { readyToUse: false }) };
-    await changeObject(this.snapshots, snapshot, (now) => ({ ...now, status }), "status");
+    await modifyIfSameUid(this.snapshots, snapshot, (now) => ({ ...now, status }), "status");
     this.note(snapshot, event);
   }
 
   private protect(claim: PersistentVolumeClaim, isProtected: boolean): Promise<unknown> {
     const change = isProtected ? withFinalizer : withoutFinalizer;
-    return changeObject(this.client.resource<PersistentVolumeClaim>(CLAIMS), claim, (now) =>
+    return modifyIfSameUid(this.client.resource<PersistentVolumeClaim>(CLAIMS), claim, (now) =>
       hasFinalizer(now, CLAIM_AS_SOURCE_PROTECTION) === isProtected ? undefined : change(now, CLAIM_AS_SOURCE_PROTECTION),
     );
   }

@@ -1,10 +1,10 @@
 /** The csi-snapshotter sidecars of all drivers: they take, look up and delete what the contents stand for. */
 import { quote } from "../../../apimachinery/field.js";
 import type { ResourceClient } from "../../../client/client.js";
-import { isNotFound, messageOf, unless } from "../../runtime/errors.js";
+import { isNotFound, errorMessage, ignoreErrors } from "../../runtime/errors.js";
 import { timestamp } from "../../runtime/time.js";
 import type { ControllerContext } from "../../runtime/types.js";
-import { changeObject } from "../../runtime/writes.js";
+import { modifyIfSameUid } from "../../runtime/writes.js";
 import { withFinalizer, withoutFinalizer } from "../api.js";
 import type { Drivers, SnapshotStorage, TakenSnapshot } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
@@ -35,7 +35,7 @@ export class Snapshotter {
       await this.act(content, action, storage);
     } catch (error) {
       if (isNotFound(error)) return;
-      if (action.do !== "delete") await this.fail(content, messageOf(error));
+      if (action.do !== "delete") await this.fail(content, errorMessage(error));
       else this.note(content, "SnapshotDeleteError", "Failed to delete snapshot");
       throw error;
     }
@@ -44,10 +44,10 @@ export class Snapshotter {
   private async act(content: VolumeSnapshotContent, action: ContentAction, storage: SnapshotStorage | undefined): Promise<void> {
     switch (action.do) {
       case "protect":
-        await changeObject(this.contents, content, (now) => withFinalizer(now, CONTENT_PROTECTION));
+        await modifyIfSameUid(this.contents, content, (now) => withFinalizer(now, CONTENT_PROTECTION));
         return;
       case "release":
-        await changeObject(this.contents, content, (now) => withoutFinalizer(now, CONTENT_PROTECTION));
+        await modifyIfSameUid(this.contents, content, (now) => withoutFinalizer(now, CONTENT_PROTECTION));
         return;
       case "fail":
         throw new Error(action.error);
@@ -61,7 +61,7 @@ export class Snapshotter {
       }
       case "delete":
         await storage?.delete(action.snapshotHandle);
-        await changeObject(this.contents, content, (now) => ({ ...now, status: clearedStatus(now.status) }), "status");
+        await modifyIfSameUid(this.contents, content, (now) => ({ ...now, status: clearedStatus(now.status) }), "status");
     }
   }
 
@@ -76,12 +76,12 @@ export class Snapshotter {
       if (!volume) throw new DriverError("NotFound", `volume ${quote(volumeHandle)} does not exist`);
       return await storage?.take({ name: `snapshot-${spec.volumeSnapshotRef.uid}`, volume, parameters, now: this.ctx.clock.now() });
     } catch (error) {
-      throw new Error(`failed to take snapshot of the volume ${volumeHandle}: ${quote(messageOf(error))}`);
+      throw new Error(`failed to take snapshot of the volume ${volumeHandle}: ${quote(errorMessage(error))}`);
     }
   }
 
   private async show(content: VolumeSnapshotContent, taken: TakenSnapshot | undefined): Promise<void> {
-    if (taken) await changeObject(this.contents, content, (now) => ({ ...now, status: readyStatus(taken) }), "status");
+    if (taken) await modifyIfSameUid(this.contents, content, (now) => ({ ...now, status: readyStatus(taken) }), "status");
   }
 
   /** An error that the status has already is not written again. Source: updateContentErrorStatusWithEvent. */
@@ -89,7 +89,7 @@ export class Snapshotter {
     const { reason, message } = failureOf(content, error);
     if (content.status?.error?.message === message) return;
     const status = { ...content.status, readyToUse: false, error: { time: timestamp(this.ctx.clock.now()), message } };
-    await changeObject(this.contents, content, (now) => ({ ...now, status }), "status").catch(unless(isNotFound));
+    await modifyIfSameUid(this.contents, content, (now) => ({ ...now, status }), "status").catch(ignoreErrors(isNotFound));
     this.note(content, reason, message);
   }
 

@@ -7,7 +7,7 @@ import { rcodeOf } from "../../wire/rcodes.js";
 import { RCODE } from "../../wire/records.js";
 import { classNumber, typeNumber } from "../../wire/types.js";
 import { type Template, template } from "./serve.js";
-import { type AnswerTemplate, textOf } from "./text.js";
+import { type AnswerTemplate, parseTemplate } from "./text.js";
 
 const MAX_REGEXP = 10_000;
 const LEFT_OUT: readonly string[] = ["ederror", "var", "expr"];
@@ -15,7 +15,7 @@ const LEFT_OUT: readonly string[] = ["ederror", "var", "expr"];
 const textsOf = (property: CorefileDirective): AnswerTemplate[] =>
   someArgs(property).map((text) => {
     try {
-      return textOf(text);
+      return parseTemplate(text);
     } catch (error) {
       throw new CorefileError(property.line, `could not compile template: ${text}, ${(error as Error).message}`);
     }

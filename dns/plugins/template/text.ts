@@ -45,7 +45,7 @@ function partOf(action: string): TemplatePart {
 }
 
 /** Reads a Go template that only inserts values. Throws for all other syntax. Source: text/template; CoreDNS plugin/template templateData. */
-export function textOf(template: string): AnswerTemplate {
+export function parseTemplate(template: string): AnswerTemplate {
   const parts: TemplatePart[] = [];
   const actions: string[] = [];
   let rest = template;

@@ -13,7 +13,7 @@ import { type PolicyExpression, Expressions, OutOfBudget, type ExpressionScope }
 const BUDGET = 10_000_000;
 
 /** A mutation that cannot be made. The failurePolicy decides what happens to the request. */
-export class MutationFault extends Error {}
+export class MutationError extends Error {}
 
 export type PolicyPatch = { readonly configuration: Readonly<Record<string, unknown>> } | { readonly operations: readonly Readonly<Record<string, unknown>>[] };
 
@@ -74,16 +74,16 @@ export class Mutator {
     try {
       outcome = this.#expressions.round(scope, BUDGET).evaluate(expression);
     } catch (error) {
-      throw error instanceof OutOfBudget ? new MutationFault(error.message) : error;
+      throw error instanceof OutOfBudget ? new MutationError(error.message) : error;
     }
-    if ("error" in outcome) throw new MutationFault(outcome.error);
+    if ("error" in outcome) throw new MutationError(outcome.error);
     return outcome.value;
   }
 }
 
 function checkPlaces(value: CelValue): void {
   const faults = findMisplacedObjects(value);
-  if (faults.length > 0) throw new MutationFault(`type mismatch: ${faults.join("\n")}`);
+  if (faults.length > 0) throw new MutationError(`type mismatch: ${faults.join("\n")}`);
 }
 
 function configurationOf(value: CelValue): Readonly<Record<string, unknown>> {
@@ -98,6 +98,6 @@ function operationOf(value: CelValue): Readonly<Record<string, unknown>> {
     return { op, path, ...(from === "" ? {} : { from }), ...(content === undefined ? {} : { value: jsonValue(content) }) };
   } catch (error) {
     if (!(error instanceof CelError)) throw error;
-    throw new MutationFault(`JSONPath valueExpression evaluated to a type that could not marshal to JSON: ${error.message}`);
+    throw new MutationError(`JSONPath valueExpression evaluated to a type that could not marshal to JSON: ${error.message}`);
   }
 }

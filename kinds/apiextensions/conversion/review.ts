@@ -2,11 +2,11 @@
 import { quote } from "../../../apimachinery/field.js";
 import { jsonKind } from "../../gofmt.js";
 import { goJson } from "../../../apimachinery/gojson.js";
-import { kindText, knownReviewVersion, type ReviewVersion, reviewFault } from "../../reviews.js";
+import { kindText, knownReviewVersion, type ReviewVersion, validateReviewType } from "../../reviews.js";
 import { isMap } from "../objects/values.js";
 
 /** Why a conversion failed, in Go's words. */
-export class ConversionFault extends Error {
+export class ConversionReviewError extends Error {
   override name = "ConversionFault";
 }
 
@@ -16,7 +16,7 @@ const KIND = "ConversionReview";
 /** The first version of ConversionReview in the definition's list that mockube knows. */
 export function reviewVersion(versions: readonly string[] | null | undefined): ReviewVersion {
   const found = knownReviewVersion(versions);
-  if (!found) throw new ConversionFault("no supported conversion review versions");
+  if (!found) throw new ConversionReviewError("no supported conversion review versions");
   return found;
 }
 
@@ -40,12 +40,12 @@ const textAt = (value: unknown, path: readonly string[]): string => (at(value, p
 
 /** Checks that an answer is a ConversionReview of the version that was sent. */
 function checkType(answer: unknown, version: ReviewVersion): void {
-  const fault = reviewFault(answer, GROUP, KIND, version);
-  if (fault !== undefined) throw new ConversionFault(fault);
+  const fault = validateReviewType(answer, GROUP, KIND, version);
+  if (fault !== undefined) throw new ConversionReviewError(fault);
   for (const { path, json, field, type } of TYPES) {
     const value = at(answer, path);
     if (value === undefined || value === null || jsonKind(value) === json) continue;
-    throw new ConversionFault(`json: cannot unmarshal ${jsonKind(value)} into Go struct field ${field} of type ${type.replace("VERSION", version)}`);
+    throw new ConversionReviewError(`json: cannot unmarshal ${jsonKind(value)} into Go struct field ${field} of type ${type.replace("VERSION", version)}`);
   }
 }
 
@@ -56,11 +56,11 @@ export function convertedObjects(answer: unknown, version: ReviewVersion, uid: s
   // v1beta1 was never strict
   const strict = version === "v1";
   if (strict && (kind !== KIND || apiVersion !== `${GROUP}/v1`))
-    throw new ConversionFault(`expected webhook response of ${kindText(`${GROUP}/v1`, KIND)}, got ${kindText(apiVersion, kind)}`);
-  if (!response) throw new ConversionFault("no response provided");
+    throw new ConversionReviewError(`expected webhook response of ${kindText(`${GROUP}/v1`, KIND)}, got ${kindText(apiVersion, kind)}`);
+  if (!response) throw new ConversionReviewError("no response provided");
   const answered = textAt(response, ["uid"]);
-  if (strict && answered !== uid) throw new ConversionFault(`expected response.uid=${quote(uid)}, got ${quote(answered)}`);
+  if (strict && answered !== uid) throw new ConversionReviewError(`expected response.uid=${quote(uid)}, got ${quote(answered)}`);
   const status = textAt(response, ["result", "status"]);
-  if (status !== "Success") throw new ConversionFault(textAt(response, ["result", "message"]) || `response.result.status was '${status}', not 'Success'`);
+  if (status !== "Success") throw new ConversionReviewError(textAt(response, ["result", "message"]) || `response.result.status was '${status}', not 'Success'`);
   return (at(response, ["convertedObjects"]) ?? []) as readonly unknown[];
 }

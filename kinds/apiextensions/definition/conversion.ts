@@ -8,7 +8,7 @@ import { validateReviewVersions, validateWebhookClient } from "../../validation/
 const STRATEGIES = ["None", "Webhook"];
 
 /** Why a CA bundle cannot be used; undefined when it can, and when there is none. Source: client-go transport rootCertPool. */
-export function caBundleFault(bundle: string | undefined): string | undefined {
+export function validateCABundle(bundle: string | undefined): string | undefined {
   if (!bundle) return undefined;
   const certificates = pemBlocks(bundle).filter(({ type, hasHeaders }) => type === "CERTIFICATE" && !hasHeaders);
   const readable = certificates.some(({ bytes }) => {
@@ -48,7 +48,7 @@ export function validateConversion(
   else {
     const { caBundle } = client;
     out.push(...validateWebhookClient(client, at));
-    const fault = readableBundle ? caBundleFault(caBundle) : undefined;
+    const fault = readableBundle ? validateCABundle(caBundle) : undefined;
     if (fault) out.push(invalid(`${at}.caBundle`, caBundle, fault));
   }
   return [...out, ...validateReviewVersions(reviews, knownReview, `${path}.conversionReviewVersions`)];

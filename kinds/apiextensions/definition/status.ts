@@ -7,7 +7,7 @@ import type { CustomResourceDefinitionSpec, CustomResourceDefinitionStatus } fro
 import { nameDefinition } from "./accepted.js";
 import { approvalOf } from "./approval.js";
 import { conditionOf, conditionsOf, isConditionTrue, type DefinitionCondition, saysSame, withCondition } from "./conditions.js";
-import { caBundleFault } from "./conversion.js";
+import { validateCABundle } from "./conversion.js";
 import { structuralErrors, findUnsupportedField } from "./structure.js";
 import { aggregate } from "../../gofmt.js";
 
@@ -17,7 +17,7 @@ function established(definition: KubeObject, namesAccepted: boolean): Definition
   const said = (status: "True" | "False", reason: string, message: string): DefinitionCondition => ({ type: "Established", status, reason, message });
   if (!namesAccepted) return conditionOf(definition, "Established") ? undefined : said("False", "NotAccepted", "not all names are accepted");
   const bundle = (definition.spec as CustomResourceDefinitionSpec).conversion?.webhook?.clientConfig?.caBundle;
-  if (caBundleFault(bundle) !== undefined) return said("False", "InvalidCABundle", "The conversion webhook CABundle is invalid");
+  if (validateCABundle(bundle) !== undefined) return said("False", "InvalidCABundle", "The conversion webhook CABundle is invalid");
   return said("True", "InitialNamesAccepted", "the initial names have been accepted");
 }
 

@@ -5,7 +5,7 @@
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { structuralOf } from "../structural.js";
-import { caBundleFault } from "./conversion.js";
+import { validateCABundle } from "./conversion.js";
 import { hasLooseSet, validateMergeKeys } from "./merging.js";
 import { MAX_SELECTABLE } from "./paths.js";
 import { hasUnprunedDefaults } from "./schemadefaults.js";
@@ -65,7 +65,7 @@ export function onUpdate(spec: DefinitionSpec, old: DefinitionSpec, established:
     structural: schemas.every(isStructural),
     prunedDefaults: !schemas.some((schema) => isStructural(schema) && hasUnprunedDefaults(structuralOf(schema))),
     knownReview: reviews.length === 0 || knownReviewVersion(reviews) !== undefined,
-    readableBundle: established && (!bundle || caBundleFault(bundle) === undefined),
+    readableBundle: established && (!bundle || validateCABundle(bundle) === undefined),
     fixedNames: established,
     unchanged: new Set(spec.versions.map(({ name }) => name).filter(isUnchanged)),
     manySelectable: new Set(

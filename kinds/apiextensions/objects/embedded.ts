@@ -8,7 +8,7 @@ import { validateObjectMeta } from "../../validation/metadata.js";
 import { isDNS1035Label, nameIsPathSegment } from "../../../apimachinery/names.js";
 import { someNode, type Structural } from "../structural.js";
 import { shownValue } from "./gotext.js";
-import { metadataFault } from "./metadata.js";
+import { validateMetadataTypes } from "./metadata.js";
 import { has, isMap, type JsonMap } from "./values.js";
 
 /** Decodes the metadata at a path. Throws on wrong types, with Go's message; `strictErrors` lists the fields that ObjectMeta does not have. */
@@ -88,7 +88,7 @@ export function validateEmbedded(object: JsonMap, schema: Structural | undefined
       }
     }
     if (!has(resource, "metadata")) return;
-    const fault = metadataFault(resource.metadata);
+    const fault = validateMetadataTypes(resource.metadata);
     if (fault !== undefined) errors.push(invalid(child(path, "metadata"), shownValue(resource.metadata), fault));
     if (fault !== undefined || resource.metadata === null) return;
     const metadata = resource.metadata as ObjectMeta;

@@ -19,7 +19,7 @@ const TEXTS: ReadonlySet<string> = new Set([
 ]);
 
 /** Go's error for metadata whose fields have the wrong type. */
-export function metadataFault(metadata: unknown): string | undefined {
+export function validateMetadataTypes(metadata: unknown): string | undefined {
   const wrong = (value: unknown, field: string, type: string): string =>
     `json: cannot unmarshal ${jsonKind(value)} into Go ${field ? `struct field ObjectMeta.${field}` : "value"} of type ${type}`;
   if (metadata === null) return undefined;
@@ -40,7 +40,7 @@ export function metadataFault(metadata: unknown): string | undefined {
 
 /** Returns metadata unchanged, if its types are right. */
 export const readTypedMetadata: ReadMetadata = (metadata) => {
-  const fault = metadataFault(metadata);
+  const fault = validateMetadataTypes(metadata);
   if (fault !== undefined) throw new Error(fault);
   return { metadata: (metadata ?? {}) as ObjectMeta, strictErrors: [] };
 };

@@ -42,8 +42,8 @@ function below({ own, around }: ValueHistory, now: unknown, find: (own: Before) 
 
 const isUnchanged = ({ own, around }: ValueHistory, now: unknown): boolean => (own ? own.equals(now) : (around?.before.equals(around.now) ?? false));
 
-const textOf = ({ rule, message }: ValidationRule): string => trimSpace(message || rule);
-const defaultMessage = (rule: ValidationRule): string => (rule.message ? trimSpace(rule.message) : `failed rule: ${textOf(rule)}`);
+const ruleErrorText = ({ rule, message }: ValidationRule): string => trimSpace(message || rule);
+const defaultMessage = (rule: ValidationRule): string => (rule.message ? trimSpace(rule.message) : `failed rule: ${ruleErrorText(rule)}`);
 
 function finding(path: string, node: Structural, value: unknown, detail: string, reason: string | undefined): FieldError {
   const { type } = node.props;
@@ -142,11 +142,11 @@ class Evaluation {
       if ("error" in outcome) {
         const { error, exceeded } = outcome;
         if (error.startsWith("no such overload"))
-          fail(`'${error}': call arguments did not match a supported operator, function or macro signature for rule: ${textOf(source)}`);
+          fail(`'${error}': call arguments did not match a supported operator, function or macro signature for rule: ${ruleErrorText(source)}`);
         else if (exceeded) {
-          fail(`'${error}': no further validation rules will be run due to call cost exceeds limit for rule: ${textOf(source)}`);
+          fail(`'${error}': no further validation rules will be run due to call cost exceeds limit for rule: ${ruleErrorText(source)}`);
           this.stop();
-        } else fail(`${error} evaluating rule: ${textOf(source)}`);
+        } else fail(`${error} evaluating rule: ${ruleErrorText(source)}`);
       } else if (outcome.value !== true) this.report(compiled, { node, path, value }, plain, !compiled.usesOld && isUnchanged(history, value));
     }
   }

@@ -6,7 +6,7 @@ import { statusView } from "../../status.js";
 import { defaultDaemonSet } from "./defaults.js";
 import { daemonSetPrinter } from "./printer.js";
 import {
-  conversionFault,
+  conversionError,
   generationMoves,
   prepareForCreate,
   prepareForUpdate,
@@ -22,7 +22,7 @@ export const daemonSet: Kind = {
   categories: ["all"],
   namespaced: true,
   defaults: defaultDaemonSet,
-  conversionFault,
+  conversionFault: conversionError,
   hiddenAnnotations: [TEMPLATE_GENERATION],
   prepareForCreate,
   prepareForUpdate,

@@ -4,16 +4,16 @@ import { dropDisabledTemplateFields, templateEqual, workloadSpecEqual } from "..
 import { type Int64, parseInt64, successor } from "../../../apimachinery/int64.js";
 import type { KubeObject } from "../../object.js";
 import { keepStatus } from "../../status.js";
-import { parseInt64Fault } from "../../validation/numbers.js";
+import { validateInt64 } from "../../validation/numbers.js";
 
 export const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
-/** `conversionFault` already refused values that Go's ParseInt would not accept. */
+/** `conversionError` already refused values that Go's ParseInt would not accept. */
 const templateGeneration = (object: KubeObject): Int64 => parseInt64(object.metadata.annotations?.[TEMPLATE_GENERATION] ?? "") ?? 0;
 
-export function conversionFault(object: KubeObject): string | undefined {
+export function conversionError(object: KubeObject): string | undefined {
   const text = object.metadata.annotations?.[TEMPLATE_GENERATION];
-  return text === undefined ? undefined : parseInt64Fault(text);
+  return text === undefined ? undefined : validateInt64(text);
 }
 
 /** The internal type always has the number, so a stored object always has the annotation. */

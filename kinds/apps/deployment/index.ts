@@ -5,7 +5,7 @@ import type { Kind } from "../../kind.js";
 import { builtInKind } from "../../builtin.js";
 import { statusView } from "../../status.js";
 import { semanticEqual } from "../../validation/equality.js";
-import { parseInt64Fault } from "../../validation/numbers.js";
+import { validateInt64 } from "../../validation/numbers.js";
 import { workloadScale } from "../scale.js";
 import { defaultDeployment } from "./defaults.js";
 import { deploymentPrinter } from "./printer.js";
@@ -19,7 +19,7 @@ export const deployment: Kind = {
   defaults: defaultDeployment,
   conversionFault(object) {
     const text = object.metadata.annotations?.[ROLLBACK_TO] || undefined;
-    const fault = text === undefined ? undefined : parseInt64Fault(text);
+    const fault = text === undefined ? undefined : validateInt64(text);
     return fault && `failed to parse annotation[${ROLLBACK_TO}]=${text} as int64: ${fault}`;
   },
   hiddenAnnotations: [ROLLBACK_TO],

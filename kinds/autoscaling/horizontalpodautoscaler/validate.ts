@@ -33,7 +33,7 @@ interface AutoscalerValidationOptions {
 
 type PartialObjectReference = Partial<CrossVersionObjectReference> | undefined;
 
-function apiVersionFault(ref: PartialObjectReference, { allowEmptyGroup, allowInvalid }: ReferenceOptions): string | undefined {
+function validateAPIVersion(ref: PartialObjectReference, { allowEmptyGroup, allowInvalid }: ReferenceOptions): string | undefined {
   if (allowInvalid) return undefined;
   const text = ref?.apiVersion ?? "";
   const slashes = text === "/" ? 0 : text.split("/").length - 1;
@@ -46,7 +46,7 @@ const pathSegment = (value: string | undefined, path: string, missing = ""): Fie
   value ? nameIsPathSegment(value, false).map((text) => invalid(path, value, text)) : [required(path, missing)];
 
 function validateReference(ref: PartialObjectReference, path: string, options: ReferenceOptions): FieldError[] {
-  const fault = apiVersionFault(ref, options);
+  const fault = validateAPIVersion(ref, options);
   return [
     ...pathSegment(ref?.kind, `${path}.kind`),
     ...pathSegment(ref?.name, `${path}.name`),
@@ -204,7 +204,7 @@ function optionsFor(object: KubeObject, old?: KubeObject): AutoscalerValidationO
   const unchanged = old !== undefined && (before?.apiVersion ?? "") === (ref?.apiVersion ?? "") && (before?.kind ?? "") === (ref?.kind ?? "");
   const described = { allowEmptyGroup: true, allowInvalid: false };
   const wasInvalid = ((old?.spec?.metrics ?? []) as Partial<MetricSpec>[]).some(
-    (m) => m.type === "Object" && m.object && apiVersionFault(m.object.describedObject, described) !== undefined,
+    (m) => m.type === "Object" && m.object && validateAPIVersion(m.object.describedObject, described) !== undefined,
   );
   return {
     minReplicas: old?.spec?.minReplicas === 0 ? 0 : 1,

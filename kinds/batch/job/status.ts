@@ -28,7 +28,7 @@ function validateUncounted(pods: JobStatus["uncountedTerminatedPods"]): FieldErr
   );
 }
 
-function indexesFault(text: string, completions: number): string | undefined {
+function validateIndexesFormat(text: string, completions: number): string | undefined {
   try {
     countIndexes(text, completions);
     return undefined;
@@ -94,11 +94,11 @@ function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): Fi
   const { completions } = spec;
   const { completedIndexes = "", failedIndexes } = status;
   if (changed.completedIndexes && completions !== undefined) {
-    const fault = indexesFault(completedIndexes, completions);
+    const fault = validateIndexesFormat(completedIndexes, completions);
     if (fault) out.push(invalid("status.completedIndexes", completedIndexes, `error parsing completedIndexes: ${fault}`));
   }
   if (changed.failedIndexes && completions !== undefined && spec.backoffLimitPerIndex !== undefined && failedIndexes !== undefined) {
-    const fault = indexesFault(failedIndexes, completions);
+    const fault = validateIndexesFormat(failedIndexes, completions);
     if (fault) out.push(invalid("status.failedIndexes", failedIndexes, `error parsing failedIndexes: ${fault}`));
   }
   if (changed.completedIndexes && completedIndexes !== "" && spec.completionMode !== "Indexed")

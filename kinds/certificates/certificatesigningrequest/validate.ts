@@ -51,7 +51,7 @@ const count = (object: KubeObject, type: string): number => conditionsOf(object)
 export function validateCertificateSigningRequest(object: KubeObject): FieldError[] {
   const { request, usages, signerName, expirationSeconds } = object.spec ?? {};
   const out: FieldError[] = [];
-  const fault = requestFault(request);
+  const fault = validateCSR(request);
   if (fault) out.push(invalid("spec.request", request, fault));
   const list: readonly string[] = usages ?? [];
   if (list.length === 0) out.push(required("spec.usages"));
@@ -68,7 +68,7 @@ export function validateCertificateSigningRequest(object: KubeObject): FieldErro
   return [...out, ...validateConditions(conditionsOf(object))];
 }
 
-function requestFault(request: string | undefined): string | undefined {
+function validateCSR(request: string | undefined): string | undefined {
   try {
     checkSignature(parseCertificateRequest(request));
     return undefined;
@@ -95,7 +95,7 @@ function validateConditions(conditions: readonly Partial<CertificateSigningReque
 }
 
 /** Source: validateCertificate. */
-function certificateFault(certificate: string | undefined): string | undefined {
+function validateCertificate(certificate: string | undefined): string | undefined {
   if (!certificate) return undefined;
   const blocks = pemBlocks(certificate);
   for (const { type, hasHeaders, bytes } of blocks) {
@@ -122,7 +122,7 @@ export function validateCertificateSigningRequestUpdate(object: KubeObject, old:
   const out = [...validateKubeObjectMeta(object.metadata, false, () => []), ...validateCertificateSigningRequest(object)];
   const [certificate, before]: readonly string[] = [object.status?.certificate ?? "", old.status?.certificate ?? ""];
   // an unchanged certificate is not validated again
-  const fault = certificate === before ? undefined : certificateFault(certificate);
+  const fault = certificate === before ? undefined : validateCertificate(certificate);
   if (fault) out.push(invalid("status.certificate", "<certificate data>", fault));
   for (const type of FINAL) if (count(object, type) < count(old, type)) out.push(forbidden(CONDITIONS, `updates may not remove a condition of type "${type}"`));
   // they cannot have changed: without the right to set them, preserveConditionInstances restored the old ones

@@ -1,7 +1,7 @@
 /** Warns about a TLS key pair that Go's tls.X509KeyPair refuses. Source: pkg/registry/core/secret warningsForSecret, Go crypto/tls. */
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 import { type PemBlock, pemBlocks } from "../../certificates/pem.js";
-import { certificateFault } from "./x509.js";
+import { validateCertificateStructure } from "./x509.js";
 
 const types = (blocks: readonly PemBlock[]): string => `[${blocks.map(({ type }) => type).join(" ")}]`;
 
@@ -22,7 +22,7 @@ export function tlsPairProblem(certificate: string | undefined, key: string | un
     if (keys.length === 1 && keys[0]?.type === "CERTIFICATE") return ["tls: found a certificate rather than a key in the PEM for the private key"];
     return [`tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input after skipping PEM blocks of the following types: ${types(keys)}`];
   }
-  const fault = certificateFault(cert.bytes);
+  const fault = validateCertificateStructure(cert.bytes);
   if (fault !== undefined) return [fault];
   let theirs: KeyObject;
   try {

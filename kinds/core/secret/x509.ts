@@ -37,7 +37,7 @@ function check(der: Buffer): void {
 }
 
 /** The error in the outer structure of a certificate; undefined when it is valid. */
-export function certificateFault(der: Buffer): string | undefined {
+export function validateCertificateStructure(der: Buffer): string | undefined {
   try {
     check(der);
     return undefined;

@@ -25,7 +25,7 @@ export const SYSTEM_PRIORITY_CLASSES: readonly { readonly name: string; readonly
 ];
 
 /** Why an object with a reserved name differs from the built-in class of that name; undefined when it does not. */
-function systemFault({ metadata: { name = "" }, value = 0, globalDefault = false }: KubeObject): string | undefined {
+function validateSystemPriorityClass({ metadata: { name = "" }, value = 0, globalDefault = false }: KubeObject): string | undefined {
   const known = SYSTEM_PRIORITY_CLASSES.find((c) => c.name === name);
   if (!known) return `${name} is not a known system priority class`;
   if (known.value !== value) return `value of ${name} PriorityClass must be ${known.value}`;
@@ -36,7 +36,7 @@ function validate(object: KubeObject): FieldError[] {
   const out: FieldError[] = [];
   const { value = 0, preemptionPolicy } = object;
   if (object.metadata.name?.startsWith(SYSTEM_PREFIX)) {
-    const fault = systemFault(object);
+    const fault = validateSystemPriorityClass(object);
     if (fault) out.push(forbidden("metadata.name", `priority class names with '${SYSTEM_PREFIX}' prefix are reserved for system use only. error: ${fault}`));
   } else if (value > HIGHEST_USER_PRIORITY) out.push(forbidden("value", `maximum allowed value of a user defined priority is ${HIGHEST_USER_PRIORITY}`));
   if (preemptionPolicy === "") out.push(required("preemptionPolicy"));

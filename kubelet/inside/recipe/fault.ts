@@ -3,7 +3,7 @@ import type { Pod } from "../../../controllers/runtime/api.js";
 import type { Container } from "../../../kinds/schema/api/core.v1.js";
 import type { PodEnvironment } from "../types.js";
 import { environmentOf } from "./environment.js";
-import { mountFault, partFault } from "./mounts.js";
+import { validateMount, validateSubPath } from "./mounts.js";
 import { takeStartSnapshot } from "./start.js";
 
 const NONE: ReadonlyMap<string, string> = new Map();
@@ -12,7 +12,7 @@ const NONE: ReadonlyMap<string, string> = new Map();
  * Why a container cannot be created although its ConfigMaps and Secrets exist: an error in a `subPath`, or in a variable from a file. Sources: kubelet_pods.go
  * makeEnvironmentVariables, makeMounts.
  */
-export function startFault(pod: Pod, container: Container, around: PodEnvironment): string | undefined {
+export function validateContainerStart(pod: Pod, container: Container, around: PodEnvironment): string | undefined {
   const { env = [], volumeMounts = [] } = container;
   const refs = env.flatMap(({ valueFrom }) => valueFrom?.fileKeyRef ?? []);
   const hasNames = refs.length > 0 || volumeMounts.some((mount) => mount.subPathExpr);
@@ -29,7 +29,7 @@ export function startFault(pod: Pod, container: Container, around: PodEnvironmen
   }
   const variables = hasNames ? environmentOf(start) : NONE;
   for (const mount of volumeMounts) {
-    const fault = mountFault(mount, variables) ?? partFault(start, mount, variables);
+    const fault = validateMount(mount, variables) ?? validateSubPath(start, mount, variables);
     if (fault !== undefined) return fault;
   }
   return undefined;

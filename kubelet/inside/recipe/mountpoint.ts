@@ -47,7 +47,7 @@ export function notMounted(pod: Pod, container: Container, around: PodEnvironmen
 }
 
 /** Source: runc, libcontainer/rootfs_linux.go and mount_linux.go. */
-export function mountpointFault(pod: Pod, container: Container, around: PodEnvironment, { kindAt }: Pick<Containers, "kindAt">): string | undefined {
+export function validateMountpoints(pod: Pod, container: Container, around: PodEnvironment, { kindAt }: Pick<Containers, "kindAt">): string | undefined {
   for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
     // nearly every pod has this mount, and no image has files there
     if (mount.mountPath === TOKEN_MOUNT) continue;

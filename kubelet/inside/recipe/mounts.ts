@@ -20,7 +20,7 @@ const subPathOf = ({ subPath, subPathExpr }: VolumeMount, env: ReadonlyMap<strin
   subPathExpr ? expand(subPathExpr, (name) => env.get(name)) : (subPath ?? "");
 
 /** Why a mount is invalid; undefined when it is valid. Sources: makeMounts, ExpandContainerVolumeMounts. */
-export function mountFault(mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
+export function validateMount(mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
   const missing = new Set<string>();
   expand(mount.subPathExpr ?? "", (name) => {
     if (!env.get(name)) missing.add(name);
@@ -33,7 +33,7 @@ export function mountFault(mount: VolumeMount, env: ReadonlyMap<string, string>)
 }
 
 /** Why a `subPath` is invalid: a link in it leads out of the volume. */
-export function partFault(start: ContainerStart, mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
+export function validateSubPath(start: ContainerStart, mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
   const path = subPathOf(mount, env);
   const volume = path === "" ? undefined : start.around.pod().spec.volumes?.find(({ name }) => name === mount.name);
   const source = volume && sourceOf(start, volume, true);

@@ -59,7 +59,7 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
       () => `content of file ${quote(path)}: ${read(path)}`,
       (error) => `error reading file content for ${quote(path)}: ${because("open", path, error)}`,
     );
-  const statFault =
+  const statError =
     (path: string) =>
     (error: SystemError): string =>
       `error from Stat(${quote(path)}): ${because("stat", path, error)}`;
@@ -84,8 +84,8 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
     }
     await content(path);
   }
-  await step(mode, () => `mode of file ${quote(mode)}: ${modeOf(files.stat(mode))}`, statFault(mode));
-  await step(perm, () => `perms of file ${quote(perm)}: ${permOf(files.stat(perm))}`, statFault(perm));
+  await step(mode, () => `mode of file ${quote(mode)}: ${modeOf(files.stat(mode))}`, statError(mode));
+  await step(perm, () => `perms of file ${quote(perm)}: ${permOf(files.stat(perm))}`, statError(perm));
   await step(
     owner,
     () => {

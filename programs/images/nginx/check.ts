@@ -17,7 +17,7 @@ for (const [blocks, forms] of Object.entries(DIRECTIVES))
 const FREE = new Set(["types", "map", "geo", "split_clients", "charset_map", "mail", "stream"]);
 
 /** Source: ngx_conf_file.c ngx_conf_handler, ngx_conf_set_flag_slot. */
-function faultOf({ name, args, block }: NginxDirective, around: string): string | undefined {
+function validateDirective({ name, args, block }: NginxDirective, around: string): string | undefined {
   const known = rules.get(name);
   if (!known) return `unknown directive "${name}"`;
   const rule = known.find(({ blocks }) => blocks.has(around));
@@ -36,7 +36,7 @@ export function checkDirectives(directives: readonly NginxDirective[], around = 
   if (directives.some(({ name }) => name === "load_module")) return;
   for (const directive of directives) {
     const { name, block, at } = directive;
-    const fault = faultOf(directive, around);
+    const fault = validateDirective(directive, around);
     if (fault) throw new NginxConfigError(`${fault} in ${at}`);
     if (block && !FREE.has(name)) checkDirectives(block, name === "if" ? `if-in-${around}` : name);
   }

@@ -100,7 +100,7 @@ function headersFor(asked: NginxRequest, location: NginxLocation | undefined, ho
 
 const PATIENCE_MS = 60_000;
 
-function faultOf(error: unknown): Pick<Located, "status" | "fault"> {
+function classifyUpstreamError(error: unknown): Pick<Located, "status" | "fault"> {
   const cause = error instanceof Unreachable ? (error.cause as SystemError) : error;
   if (cause instanceof Late || (cause instanceof SystemError && cause.code === "ETIMEDOUT"))
     return { status: 504, fault: "upstream timed out (110: Connection timed out) while connecting to upstream" };
@@ -136,7 +136,7 @@ export async function proxyRequest(asked: NginxRequest, { args }: NginxDirective
       return answered(asked, location, target, reply, await bodyOf(reply));
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
-      failure = { ...faultOf(error), location, upstream: url.href };
+      failure = { ...classifyUpstreamError(error), location, upstream: url.href };
     }
   }
   return failure ?? { status: 502, location, fault: "no live upstreams while connecting to upstream" };

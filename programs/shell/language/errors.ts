@@ -38,7 +38,7 @@ export const FATAL = 127;
 export const unsimulated = (what: string): string => `mockube does not simulate ${what}`;
 
 /** Ends the script, so that it does not go on without what the command should have done. */
-export const unsimulatedFault = (what: string): ShellError => new ShellError(unsimulated(what), FATAL);
+export const unsimulatedError = (what: string): ShellError => new ShellError(unsimulated(what), FATAL);
 
 /** `exit` */
 export class ShellExit extends Error {

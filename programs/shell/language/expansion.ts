@@ -3,7 +3,7 @@ import { usersOf } from "../users.js";
 import { type ArithmeticContext, calculate } from "./arithmetic.js";
 import { ShellError } from "./errors.js";
 import { type FieldCollector, FieldSplitter, Joined, unquoted } from "./fields.js";
-import { isStar, numbered, parameterValue, unsetFault } from "./parameters.js";
+import { isStar, numbered, parameterValue, unsetVariableError } from "./parameters.js";
 import { isGlob, pathsOf } from "./paths.js";
 import type { Shell } from "./shell.js";
 import { type Steps, wait } from "./steps.js";
@@ -60,7 +60,7 @@ export const numbersOf = (shell: Shell): ArithmeticContext => ({
   get(name, index) {
     const variable = shell.variables.find(name);
     const value = index && variable?.items ? variable.items.get(variable.hasKeys ? index.text : String(index.number())) : shell.get(name);
-    if (value === undefined && shell.options.has("nounset")) throw unsetFault(name);
+    if (value === undefined && shell.options.has("nounset")) throw unsetVariableError(name);
     return value;
   },
   set(name, value, index) {

@@ -1,4 +1,4 @@
-import { textOf } from "../../kernel/signals.js";
+import { describeSignal } from "../../kernel/signals.js";
 import type { Child } from "../../program.js";
 import type { TerminalGate } from "./interactive/gate.js";
 import type { Shell } from "./shell.js";
@@ -57,7 +57,7 @@ export class Jobs {
 export function stateOf({ status, children, gate }: ShellJob): string {
   if (status === undefined && gate?.isStopped) return "Stopped";
   const { endedBy } = children[children.length - 1];
-  return (endedBy && textOf(endedBy)) ?? (status === undefined ? "Running" : status === 0 ? "Done" : `Done(${status})`);
+  return (endedBy && describeSignal(endedBy)) ?? (status === undefined ? "Running" : status === 0 ? "Done" : `Done(${status})`);
 }
 
 /** Dash and busybox show the command's text only in interactive shells. */

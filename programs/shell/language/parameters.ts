@@ -1,6 +1,6 @@
 /** Evaluates `${…}`. */
 import { of } from "./dialect.js";
-import { FATAL, ShellError, unsimulatedFault } from "./errors.js";
+import { FATAL, ShellError, unsimulatedError } from "./errors.js";
 import { joinedOf, numberOf, patternTextOf } from "./expansion.js";
 import { patternIn } from "./groups.js";
 import { matches, type GlobPattern, prefixEnd, suffixStart } from "./pattern.js";
@@ -13,7 +13,7 @@ import { keysOf } from "./variables.js";
 type ParameterValue = string | readonly string[] | undefined;
 
 /** The error for an unset variable with `set -u`. */
-export const unsetFault = (name: string): ShellError =>
+export const unsetVariableError = (name: string): ShellError =>
   new ShellError([`${name}: parameter not set`, `${name}: parameter not set`, `${/^\d/.test(name) ? "$" : ""}${name}: unbound variable`], [2, 2, FATAL]);
 
 const isAll = ({ name, index }: Parameter): boolean => name === "@" || name === "*" || index?.plain === "@" || index?.plain === "*";
@@ -122,7 +122,7 @@ function transformed(operator: string, value: ParameterValue): ParameterValue {
     "@L": lower,
     "@u": (text) => upper(text.slice(0, 1)) + text.slice(1),
   };
-  if (!Object.hasOwn(changes, operator)) throw unsimulatedFault(`\${…${operator}}`);
+  if (!Object.hasOwn(changes, operator)) throw unsimulatedError(`\${…${operator}}`);
   return each(value, changes[operator]);
 }
 
@@ -157,7 +157,7 @@ export function* parameterValue(shell: Shell, parameter: Parameter): Steps<{ rea
     return { value: text };
   }
   if (value === undefined && shell.options.has("nounset") && !isAll(parameter))
-    throw unsetFault(parameter.index ? `${name}[${parameter.index.plain ?? (yield* joinedOf(shell, parameter.index))}]` : name);
+    throw unsetVariableError(parameter.index ? `${name}[${parameter.index.plain ?? (yield* joinedOf(shell, parameter.index))}]` : name);
   if (operator === undefined) return { value };
   if (operator === "length") return { value: String(typeof value === "string" ? [...value].length : (value?.length ?? 0)) };
   if (operator === ":") return { value: yield* sliced(shell, parameter, value) };

@@ -1,7 +1,7 @@
 /** Runs commands: lists, pipelines and compound commands. */
 import { NULL } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
-import { textOf } from "../../kernel/signals.js";
+import { describeSignal } from "../../kernel/signals.js";
 import type { Child } from "../../program.js";
 import { ShellExit, ShellError } from "./errors.js";
 import { fieldsOf, joinedOf, numberOf, patternTextOf } from "./expansion.js";
@@ -127,7 +127,7 @@ function* statusOf(shell: Shell, children: readonly Child[], own: readonly numbe
 
 /** Prints the signal that ended a command, as shells do. */
 export function* report(shell: Shell, { endedBy, pid }: Child): Steps<void> {
-  const text = endedBy && textOf(endedBy);
+  const text = endedBy && describeSignal(endedBy);
   if (text === undefined) return;
   const isShort = !shell.isBash || endedBy === "TERM" || shell.isInteractive;
   yield* wait(isShort ? shell.print(`${text}\n`) : shell.say(`${pid} ${text.padEnd(23)} ${shell.running}`));

@@ -13,7 +13,7 @@ export interface TestWords {
 
 const TWO = new Set(["=", "==", "!=", "=~", "-eq", "-ne", "-lt", "-le", "-gt", "-ge", "-nt", "-ot", "-ef"]);
 /** The text of a word without quotes, which may be an operator. */
-function textOf(word: ShellWord | string): string | undefined {
+function unquotedText(word: ShellWord | string): string | undefined {
   if (typeof word === "string") return word;
   const [part] = word.parts;
   return word.parts.length === 1 && part.kind === "text" && !part.isQuoted ? part.text : undefined;
@@ -48,16 +48,16 @@ export function testOf(words: TestWords): TestExpression {
       return test;
     }
     const left = next();
-    const text = textOf(left);
+    const text = unquotedText(left);
     if (text === "!") return { kind: "not", test: one() };
-    const following = textOf(words.peek());
+    const following = unquotedText(words.peek());
     if (text !== undefined && /^-[a-zA-Z]$/.test(text) && following !== "]]" && !TWO.has(following ?? "")) return { kind: "one", operator: text, word: next() };
     if (following === undefined || !(TWO.has(following) || following === "<" || following === ">")) return { kind: "one", operator: "-n", word: left };
     words.take();
     return { kind: "two", operator: following, left, right: following === "=~" ? words.regular() : next() };
   };
   const test = either();
-  if (textOf(words.peek()) !== "]]") throw words.fault();
+  if (unquotedText(words.peek()) !== "]]") throw words.fault();
   words.take();
   return test;
 }

@@ -176,7 +176,7 @@ export abstract class ShellLexer extends ShellScanner {
   protected documents(): void {
     for (const { redirection, isIndented } of this.awaited.splice(0)) {
       const isQuoted = redirection.target.parts.some((part) => part.kind !== "text" || part.isQuoted);
-      const end = redirection.target.parts.map((part) => (part.kind === "text" ? part.text : part.kind === "quotes" ? textOf(part.parts) : "")).join("");
+      const end = redirection.target.parts.map((part) => (part.kind === "text" ? part.text : part.kind === "quotes" ? joinLiteralParts(part.parts) : "")).join("");
       let text = "";
       for (;;) {
         if (this.at >= this.text.length) {
@@ -200,4 +200,4 @@ export abstract class ShellLexer extends ShellScanner {
   abstract document(text: string): ShellWord;
 }
 
-const textOf = (parts: readonly WordPart[]): string => parts.map((part) => (part.kind === "text" ? part.text : "")).join("");
+const joinLiteralParts = (parts: readonly WordPart[]): string => parts.map((part) => (part.kind === "text" ? part.text : "")).join("");

@@ -56,7 +56,7 @@ function optionsOf(args: readonly string[]): IpOptions {
 
 const LIFETIME = "       valid_lft forever preferred_lft forever";
 
-function textOf(device: NetworkDevice, { isOneLine, isBrief, family }: IpOptions, withAddress: boolean): string {
+function formatDevice(device: NetworkDevice, { isOneLine, isBrief, family }: IpOptions, withAddress: boolean): string {
   const { name, index, title, link, inet } = device;
   if (isBrief) {
     const [, state] = /state (\w+)/.exec(title) ?? [];
@@ -109,7 +109,7 @@ export const ip: Program = async (process) => {
     const devices = chosen(process, rest);
     // pods have no IPv6 addresses here
     const shown = kind === "address" && options.family === "inet6" ? [] : devices;
-    await stdout.write(shown.map((device) => textOf(device, options, kind === "address")).join(""));
+    await stdout.write(shown.map((device) => formatDevice(device, options, kind === "address")).join(""));
   }
   return 0;
 };

@@ -56,11 +56,11 @@ function queried(gpus: readonly ContainerGPU[], names: readonly string[], format
   if (unknown !== undefined) return `Field "${unknown}" is not a valid field to query.\n`;
   if (!format.includes("csv")) return '"--format=" must be specified as "csv" with "--query-" option.';
   const isPlain = format.includes("nounits");
-  const textOf = (name: string, gpu: ContainerGPU, index: number): string => {
+  const formatField = (name: string, gpu: ContainerGPU, index: number): string => {
     const value = FIELDS[name](gpu, index);
     return isPlain && name in UNITS ? value.replace(/ .*/, "") : value;
   };
-  const rows = gpus.map((gpu, index) => names.map((name) => textOf(name, gpu, index)).join(", "));
+  const rows = gpus.map((gpu, index) => names.map((name) => formatField(name, gpu, index)).join(", "));
   return format.includes("noheader") ? rows : [names.map((name) => `${name}${UNITS[name] ?? ""}`).join(", "), ...rows];
 }
 

@@ -7,7 +7,7 @@ import { reconcilePolicy } from "../../../kinds/rbac/policy/reconcile.js";
 import { serverContext } from "../../bootstrap/context.js";
 import { create } from "../../pipeline/create.js";
 import { remove } from "../../pipeline/delete.js";
-import { objectOf, timestamp } from "../../pipeline/objects.js";
+import { decodeEntry, timestamp } from "../../pipeline/objects.js";
 import { put } from "../../pipeline/put.js";
 import { seed } from "../../pipeline/seed.js";
 import type { Services } from "../../pipeline/types.js";
@@ -32,7 +32,7 @@ export async function ensurePolicy(services: Services, aggregate: boolean, besid
     const key = storageKey(kind, object.metadata.namespace ?? "", object.metadata.name as string);
     const entry = services.store.get(key);
     if (!entry) work.push(writeNew(services, key, object, aggregate));
-    else work.push(reconcile(services, kind, objectOf(entry, kind), object));
+    else work.push(reconcile(services, kind, decodeEntry(entry, kind), object));
   }
   await Promise.all(work);
 }
@@ -62,7 +62,7 @@ function writeNew(services: Services, key: string, object: KubeObject, aggregate
       creationTimestamp: time,
       labels,
       annotations,
-      managedFields: managersOf(object, time, aggregate),
+      managedFields: bootstrapManagedFields(object, time, aggregate),
     },
     // an aggregated role has no rules until they are aggregated
     ...(roleRef ? { ...(subjects ? { subjects } : {}), roleRef } : { rules: rules?.length ? rules : null, ...(aggregationRule ? { aggregationRule } : {}) }),
@@ -71,7 +71,7 @@ function writeNew(services: Services, key: string, object: KubeObject, aggregate
 }
 
 /** The managed fields, as if the server had posted the object and the aggregation controller had applied the rules. */
-function managersOf(object: KubeObject, time: string, aggregate: boolean): ManagedFieldsEntry[] {
+function bootstrapManagedFields(object: KubeObject, time: string, aggregate: boolean): ManagedFieldsEntry[] {
   const names = (map: Readonly<Record<string, string>> = {}) => ({ ".": {}, ...Object.fromEntries(Object.keys(map).map((name) => [`f:${name}`, {}])) });
   const own: Record<string, object> = {};
   if (object.aggregationRule) own["f:aggregationRule"] = { ".": {}, "f:clusterRoleSelectors": {} };

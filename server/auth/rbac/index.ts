@@ -8,20 +8,20 @@ import { roleBinding } from "../../../kinds/rbac/rolebinding/index.js";
 import { allowsPath, allowsResource } from "../../../kinds/rbac/rules.js";
 import type { Store } from "../../../storage/store.js";
 import type { UserInfo } from "../../pipeline/types.js";
-import { type Authorizer, aggregate, type AuthorizationDecision, isPath, type UserRules } from "../authorizer.js";
-import { type Applying, clusterRules, describe, type MissingRole, namespaceRules } from "./resolver.js";
+import { type Authorizer, aggregate, type AuthorizationDecision, isNonResourceRequest, type UserRules } from "../authorizer.js";
+import { type ResolvedRule, clusterRules, describeBinding, type MissingRole, namespaceRules } from "./resolver.js";
 
 /** How many users (and pairs of user and namespace) are cached. */
 const LIMIT = 500;
 
-const errorOf = ({ missing, name }: MissingRole): string => `${missing.toLowerCase()}.${RBAC_GROUP} ${quote(name)} not found`;
+const missingRoleMessage = ({ missing, name }: MissingRole): string => `${missing.toLowerCase()}.${RBAC_GROUP} ${quote(name)} not found`;
 
 /**
  * Authorizes by roles and bindings. The rules of a user are cached until a role or a binding changes; the store reports changes in the turn of the commit, so
  * the next request sees them. The first question begins to read and watch. Source: plugin/pkg/auth/authorizer/rbac.
  */
 export function rbacAuthorizer(store: Store): Authorizer {
-  const known = new Map<string, readonly Applying[]>();
+  const known = new Map<string, readonly ResolvedRule[]>();
   let following = false;
 
   const follow = (): void => {
@@ -29,7 +29,7 @@ export function rbacAuthorizer(store: Store): Authorizer {
     const onEvents = (): void => known.clear();
     for (const kind of [role, roleBinding, clusterRole, clusterRoleBinding]) store.watch({ prefix: storagePrefix(kind), after: store.revision, onEvents });
   };
-  const remembered = (key: string, find: () => readonly Applying[]): readonly Applying[] => {
+  const remembered = (key: string, find: () => readonly ResolvedRule[]): readonly ResolvedRule[] => {
     let found = known.get(key);
     if (!found) {
       if (!following) follow();
@@ -39,36 +39,36 @@ export function rbacAuthorizer(store: Store): Authorizer {
     }
     return found;
   };
-  return authorizerBy(
+  return createRuleAuthorizer(
     (user, namespace) => {
       const who = JSON.stringify([user.name, user.groups]);
       const everywhere = remembered(who, () => clusterRules(store, user));
       return namespace ? [everywhere, remembered(`${namespace} ${who}`, () => namespaceRules(store, user, namespace))] : [everywhere];
     },
     // for a write the rules are not cached: its view may have roles that are not committed yet
-    (view) => authorizerBy((user, namespace) => [clusterRules(view, user), namespace ? namespaceRules(view, user, namespace) : []]),
+    (view) => createRuleAuthorizer((user, namespace) => [clusterRules(view, user), namespace ? namespaceRules(view, user, namespace) : []]),
   );
 }
 
-/** `applying`: the rules for a user in a namespace, cluster-wide ones first. */
-function authorizerBy(applying: (user: UserInfo, namespace: string) => readonly (readonly Applying[])[], on?: Authorizer["on"]): Authorizer {
+/** `resolveRules`: the rules for a user in a namespace, cluster-wide ones first. */
+function createRuleAuthorizer(resolveRules: (user: UserInfo, namespace: string) => readonly (readonly ResolvedRule[])[], on?: Authorizer["on"]): Authorizer {
   return {
     on,
     authorize(attributes): AuthorizationDecision {
       const errors: string[] = [];
-      for (const list of applying(attributes.user, isPath(attributes) ? "" : attributes.namespace))
+      for (const list of resolveRules(attributes.user, isNonResourceRequest(attributes) ? "" : attributes.namespace))
         for (const one of list) {
-          if ("missing" in one) errors.push(errorOf(one));
-          else if (isPath(attributes) ? allowsPath(one.rule, attributes.verb, attributes.path) : allowsResource(one.rule, attributes))
-            return { allowed: true, reason: `RBAC: allowed by ${describe(one)}` };
+          if ("missing" in one) errors.push(missingRoleMessage(one));
+          else if (isNonResourceRequest(attributes) ? allowsPath(one.rule, attributes.verb, attributes.path) : allowsResource(one.rule, attributes))
+            return { allowed: true, reason: `RBAC: allowed by ${describeBinding(one)}` };
         }
       return { allowed: false, reason: errors.length ? `RBAC: ${aggregate(errors)}` : "" };
     },
     rulesFor(user, namespace): UserRules {
-      const all = applying(user, namespace).flat();
+      const all = resolveRules(user, namespace).flat();
       return {
         rules: all.flatMap((one) => ("missing" in one ? [] : [one.rule])),
-        errors: all.flatMap((one) => ("missing" in one ? [errorOf(one)] : [])),
+        errors: all.flatMap((one) => ("missing" in one ? [missingRoleMessage(one)] : [])),
       };
     },
   };

@@ -8,7 +8,7 @@ import { role } from "../../../kinds/rbac/role/index.js";
 import { roleBinding } from "../../../kinds/rbac/rolebinding/index.js";
 import type { PolicyRule, RoleRef, Subject } from "../../../kinds/schema/api/rbac.v1.js";
 import type { StoreView } from "../../../storage/store.js";
-import { objectOf } from "../../pipeline/objects.js";
+import { decodeEntry } from "../../pipeline/objects.js";
 import type { UserInfo } from "../../pipeline/types.js";
 
 /** A binding refers to a role that does not exist. */
@@ -18,23 +18,23 @@ export interface MissingRole {
 }
 
 /** A rule that applies, with its binding; or a binding whose role does not exist. */
-export type Applying = { readonly rule: PolicyRule; readonly binding: KubeObject; readonly subject: Subject } | MissingRole;
+export type ResolvedRule = { readonly rule: PolicyRule; readonly binding: KubeObject; readonly subject: Subject } | MissingRole;
 
 const ACCOUNT = "system:serviceaccount:";
 
 /** The rules of all ClusterRoleBindings, sorted by name. */
-export const clusterRules = (store: StoreView, user: UserInfo): Applying[] => rulesThrough(store, clusterRoleBinding, user, "");
+export const clusterRules = (store: StoreView, user: UserInfo): ResolvedRule[] => resolveBindings(store, clusterRoleBinding, user, "");
 
 /** The rules of all RoleBindings in a namespace. */
-export const namespaceRules = (store: StoreView, user: UserInfo, namespace: string): Applying[] => rulesThrough(store, roleBinding, user, namespace);
+export const namespaceRules = (store: StoreView, user: UserInfo, namespace: string): ResolvedRule[] => resolveBindings(store, roleBinding, user, namespace);
 
-function rulesThrough(store: StoreView, kind: Kind, user: UserInfo, namespace: string): Applying[] {
-  const out: Applying[] = [];
+function resolveBindings(store: StoreView, kind: Kind, user: UserInfo, namespace: string): ResolvedRule[] {
+  const out: ResolvedRule[] = [];
   for (const entry of store.list(storagePrefix(kind) + (namespace ? `${namespace}/` : "")).entries) {
-    const binding = objectOf(entry, kind);
+    const binding = decodeEntry(entry, kind);
     const subject = ((binding.subjects ?? []) as Subject[]).find((s) => appliesTo(s, user, namespace));
     if (!subject) continue;
-    const rules = rulesOf(store, binding.roleRef, namespace);
+    const rules = getRoleReferenceRules(store, binding.roleRef, namespace);
     if (Array.isArray(rules)) for (const rule of rules) out.push({ rule, binding, subject });
     else out.push(rules as MissingRole);
   }
@@ -56,14 +56,14 @@ function appliesTo(subject: Subject, user: UserInfo, namespace: string): boolean
 }
 
 /** The rules of the role that a binding in `namespace` ("" for a ClusterRoleBinding) refers to. */
-export function rulesOf(store: StoreView, { kind, name }: RoleRef, namespace: string): readonly PolicyRule[] | MissingRole {
+export function getRoleReferenceRules(store: StoreView, { kind, name }: RoleRef, namespace: string): readonly PolicyRule[] | MissingRole {
   const of = kind === "Role" ? role : clusterRole;
   const entry = store.get(storageKey(of, namespace, name));
-  return entry ? (objectOf(entry, of).rules ?? []) : { missing: kind as MissingRole["missing"], name };
+  return entry ? (decodeEntry(entry, of).rules ?? []) : { missing: kind as MissingRole["missing"], name };
 }
 
 /** `RoleBinding "reader/default" of Role "reader" to User "ann"`. */
-export function describe({ binding, subject }: Exclude<Applying, MissingRole>): string {
+export function describeBinding({ binding, subject }: Exclude<ResolvedRule, MissingRole>): string {
   const { name = "", namespace = "" } = binding.metadata;
   const title = namespace ? `RoleBinding ${quote(`${name}/${namespace}`)}` : `ClusterRoleBinding ${quote(name)}`;
   const who = subject.kind === "ServiceAccount" ? `${subject.name}/${subject.namespace || namespace}` : subject.name;

@@ -29,19 +29,19 @@ export interface TokenClaims {
 }
 
 /** The object that a token is bound to, and for a pod also its node. */
-export interface Bound {
+export interface BoundObjects {
   readonly pod?: KubeObject;
   readonly secret?: KubeObject;
   readonly node?: KubeObject;
 }
 
 /** The node of a pod; only its name when the node does not exist any more. */
-export function nodeOf({ spec }: KubeObject, find: (name: string) => KubeObject | undefined): KubeObject | undefined {
+export function getPodNode({ spec }: KubeObject, find: (name: string) => KubeObject | undefined): KubeObject | undefined {
   const name: string | undefined = spec?.nodeName;
   return name ? (find(name) ?? { metadata: { name } }) : undefined;
 }
 
-export interface Terms {
+export interface TokenParameters {
   readonly issuer: string;
   readonly audiences: readonly string[];
   /** Milliseconds since the epoch. */
@@ -54,7 +54,7 @@ export interface Terms {
 
 const refOf = ({ metadata: { name, uid } }: KubeObject): TokenReference => ({ name, ...(uid ? { uid } : {}) });
 
-export function claimsOf(account: KubeObject, { pod, secret, node }: Bound, { issuer, audiences, now, seconds, warnAfter, id }: Terms): TokenClaims {
+export function createClaims(account: KubeObject, { pod, secret, node }: BoundObjects, { issuer, audiences, now, seconds, warnAfter, id }: TokenParameters): TokenClaims {
   const at = Math.floor(now / 1000);
   const { name, namespace } = account.metadata;
   return {
@@ -93,7 +93,7 @@ function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {
  * The user of a token whose signature is valid. Throws BadCredential when the token has expired, or when an object that it is bound to does not exist any more.
  * Source: validator.Validate.
  */
-export function ownerOf(claims: TokenClaims, find: ObjectFinder, now: number): UserInfo {
+export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: number): UserInfo {
   checkTime(claims, now);
   const { namespace = "", serviceaccount = {}, pod, secret, node } = claims["kubernetes.io"] ?? {};
   const isGone = ({ metadata: { deletionTimestamp } }: KubeObject): boolean =>
@@ -113,13 +113,13 @@ export function ownerOf(claims: TokenClaims, find: ObjectFinder, now: number): U
   checkBound("pods", pod, "pod");
   // a pod's token names the node only for information
   if (!pod) checkBound("nodes", node, "node");
-  return userOf(claims);
+  return userFromClaims(claims);
 }
 
 const KEY = "authentication.kubernetes.io/";
 
 /** Source: apiserver pkg/authentication/serviceaccount ServiceAccountInfo.UserInfo. */
-function userOf({ jti, "kubernetes.io": { namespace, serviceaccount, pod, node } = {} }: TokenClaims): UserInfo {
+function userFromClaims({ jti, "kubernetes.io": { namespace, serviceaccount, pod, node } = {} }: TokenClaims): UserInfo {
   const extra: Record<string, readonly string[]> = {};
   const tell = (key: string, value: string | undefined): void => {
     if (value) extra[KEY + key] = [value];
@@ -133,11 +133,11 @@ function userOf({ jti, "kubernetes.io": { namespace, serviceaccount, pod, node }
     tell("pod-name", pod.name);
     tell("pod-uid", pod.uid);
   }
-  return { ...membersOf(namespace, serviceaccount?.name), uid: serviceaccount?.uid, extra };
+  return { ...serviceAccountUser(namespace, serviceaccount?.name), uid: serviceaccount?.uid, extra };
 }
 
 /** The user name of a service account, and its groups. */
-export const membersOf = (namespace = "", name = ""): Pick<UserInfo, "name" | "groups"> => ({
+export const serviceAccountUser = (namespace = "", name = ""): Pick<UserInfo, "name" | "groups"> => ({
   name: `system:serviceaccount:${namespace}:${name}`,
   groups: ["system:serviceaccounts", `system:serviceaccounts:${namespace}`],
 });

@@ -17,7 +17,7 @@ interface OpenIdOptions {
 }
 
 /** Members have the order of go-jose's rawJSONWebKey. */
-function keyOf({ id: kid, algorithm: alg, key }: PublicKey): object {
+function toJsonWebKey({ id: kid, algorithm: alg, key }: PublicKey): object {
   const { kty, crv, x, y, n, e } = key.export({ format: "jwk" });
   return { use: "sig", kty, kid, ...(crv ? { crv } : {}), alg, ...(kty === "EC" ? { x, y } : { n, e }) };
 }
@@ -35,5 +35,5 @@ export function openIdDocuments({ issuer, jwksUri, address, keys }: OpenIdOption
     subject_types_supported: ["public"],
     id_token_signing_alg_values_supported: [...new Set(keys.map(({ algorithm }) => algorithm))].sort(),
   };
-  return { configuration: goJson(configuration), keys: goJson({ keys: keys.map(keyOf) }) };
+  return { configuration: goJson(configuration), keys: goJson({ keys: keys.map(toJsonWebKey) }) };
 }

@@ -8,13 +8,13 @@ import { goJson } from "../../../apimachinery/gojson.js";
 import { storageKey } from "../../../kinds/kind.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import type { StoreView } from "../../../storage/store.js";
-import { objectOf } from "../../pipeline/objects.js";
-import type { KnowsToken } from "../authenticator.js";
-import { type Bound, claimsOf, type ObjectFinder, nodeOf } from "./claims.js";
+import { decodeEntry } from "../../pipeline/objects.js";
+import type { TokenAuthenticator } from "../authenticator.js";
+import { type BoundObjects, createClaims, type ObjectFinder, getPodNode } from "./claims.js";
 import { isDiscoverable, type OpenIdDocuments, openIdDocuments } from "./discovery.js";
 import type { PublicKey, SigningKey } from "./keys.js";
-import { secretClaimsOf, type TokenTracker } from "./secrettokens.js";
-import { serviceAccountTokens } from "./verify.js";
+import { createSecretClaims, type TokenTracker } from "./secrettokens.js";
+import { serviceAccountTokenAuthenticator } from "./verify.js";
 
 export interface TokenOptions {
   readonly store: Pick<StoreView, "get">;
@@ -30,7 +30,7 @@ export interface TokenOptions {
   readonly track?: TokenTracker;
 }
 
-interface Grant {
+interface TokenGrant {
   readonly audiences: readonly string[];
   readonly seconds: number;
   /** Milliseconds since the epoch. */
@@ -38,15 +38,15 @@ interface Grant {
 }
 
 /** Makes tokens on request. */
-export interface Granting {
+export interface TokenIssuer {
   readonly audiences: readonly string[];
   /** A new token, and its name in the audit log. */
-  grant(account: KubeObject, bound: Bound, terms: Grant): { readonly token: string; readonly credential: string };
+  grant(account: KubeObject, bound: BoundObjects, terms: TokenGrant): { readonly token: string; readonly credential: string };
 }
 
-export interface ServiceAccountTokens extends Granting {
+export interface ServiceAccountTokens extends TokenIssuer {
   readonly issuers: readonly string[];
-  readonly knows: KnowsToken;
+  readonly authenticate: TokenAuthenticator;
   /** A token for a pod, as its kubelet requests it; undefined when the pod or its account does not exist any more. */
   forPod(pod: KubeObject, audience: string | undefined, seconds: number): string | undefined;
   /** The token of an account for this Secret. */
@@ -57,12 +57,12 @@ export interface ServiceAccountTokens extends Granting {
 
 const KINDS = { serviceaccounts: serviceAccount, pods: pod, secrets: secret, nodes: node };
 
-export const findIn =
+export const createObjectFinder =
   (store: TokenOptions["store"]): ObjectFinder =>
   (resource, namespace, name) => {
     const kind = KINDS[resource];
     const entry = store.get(storageKey(kind, namespace, name));
-    return entry && objectOf(entry, kind);
+    return entry && decodeEntry(entry, kind);
   };
 
 /** The lifetime that the admission plugin sets by default. Such tokens stay valid for a year, because many programs never read their token again. */
@@ -72,7 +72,7 @@ const EXTENDED_SECONDS = 365 * 24 * 3600;
 const encoded = (value: object): string => Buffer.from(goJson(value)).toString("base64url");
 
 export function createTokens({ store, now, issuers, audiences, keys, jwksUri, track }: TokenOptions): ServiceAccountTokens {
-  const find = findIn(store);
+  const find = createObjectFinder(store);
   // signed synchronously, which no library does: a program that reads its token file cannot wait
   const signed = (claims: object): string => {
     const key = keys.signing();
@@ -83,21 +83,21 @@ export function createTokens({ store, now, issuers, audiences, keys, jwksUri, tr
     const isExtended = bound.pod !== undefined && seconds === INJECTED_SECONDS && wanted.every((audience) => audiences.includes(audience));
     const id = randomUUID();
     const life = isExtended ? { seconds: EXTENDED_SECONDS, warnAfter: seconds } : { seconds };
-    const claims = claimsOf(account, bound, { issuer: issuers[0], audiences: wanted, now: at, id, ...life });
+    const claims = createClaims(account, bound, { issuer: issuers[0], audiences: wanted, now: at, id, ...life });
     return { token: signed(claims), credential: `JTI=${id}` };
   };
   let documents: { readonly address: string; readonly texts: OpenIdDocuments } | undefined;
   return {
     issuers,
     audiences,
-    knows: serviceAccountTokens({ issuers, audiences, keys: keys.public, find, now, track }),
+    authenticate: serviceAccountTokenAuthenticator({ issuers, audiences, keys: keys.public, find, now, track }),
     grant,
-    forSecret: (account, to) => signed(secretClaimsOf(account, to)),
+    forSecret: (account, to) => signed(createSecretClaims(account, to)),
     forPod({ metadata: { namespace = "", name = "", uid } }, audience, seconds) {
       const there = find("pods", namespace, name);
       const account = there && find("serviceaccounts", namespace, there.spec.serviceAccountName);
       if (!account || there.metadata.uid !== uid) return undefined;
-      const bound = { pod: there, node: nodeOf(there, (at) => find("nodes", "", at)) };
+      const bound = { pod: there, node: getPodNode(there, (at) => find("nodes", "", at)) };
       return grant(account, bound, { audiences: audience ? [audience] : audiences, seconds, now: now() }).token;
     },
     documents(address) {

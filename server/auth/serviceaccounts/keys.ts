@@ -19,7 +19,7 @@ const CURVES: Readonly<Record<string, SigningAlgorithm>> = { prime256v1: "ES256"
 const HASHES: Readonly<Record<SigningAlgorithm, string>> = { RS256: "sha256", ES256: "sha256", ES384: "sha384", ES512: "sha512" };
 
 /** A new key as PEM. Of a type that is fast to make, because every cluster makes one. */
-export const makeSigningKey = (): string =>
+export const generateSigningKey = (): string =>
   generateKeyPairSync("ec", {
     namedCurve: "P-256",
     privateKeyEncoding: { type: "pkcs8", format: "pem" },
@@ -41,7 +41,7 @@ interface KeyBlock {
 }
 
 /** The blocks of a PEM text; other text is ignored. */
-function blocksOf(text: string): KeyBlock[] {
+function parsePemBlocks(text: string): KeyBlock[] {
   return text
     .split("-----BEGIN ")
     .slice(1)
@@ -65,7 +65,7 @@ const PRIVATE = ["EC PRIVATE KEY", "RSA PRIVATE KEY", "PRIVATE KEY"];
 
 /** The first private key in a PEM text. Throws when there is none, or when it cannot sign tokens. Source: keyutil.ParsePrivateKeyPEM. */
 export function signingKey(text: string): SigningKey {
-  for (const { label, pem } of blocksOf(text)) {
+  for (const { label, pem } of parsePemBlocks(text)) {
     const key = PRIVATE.includes(label) ? parsed(() => createPrivateKey(pem)) : undefined;
     if (!key) continue;
     const facts = publicKey(createPublicKey(pem));
@@ -76,7 +76,7 @@ export function signingKey(text: string): SigningKey {
 
 /** All keys in a PEM text: from public keys, certificates and private keys. Throws when there are none. Source: keyutil.ParsePublicKeysPEM. */
 export function publicKeys(text: string): PublicKey[] {
-  const keys = blocksOf(text).flatMap(({ label, pem }) => {
+  const keys = parsePemBlocks(text).flatMap(({ label, pem }) => {
     const key = parsed(() => createPublicKey(pem));
     // upstream ignores these formats here: it reads public keys only in PKIX, and private EC keys only in their own format
     const isStrange = label === "RSA PUBLIC KEY" || (label === "PRIVATE KEY" && key?.asymmetricKeyType === "ec");

@@ -1,13 +1,13 @@
 /** The claims of a signed token. Errors have Go's text. Sources: go-jose jwt/claims.go, encoding/json. */
-import { BadCredential } from "../authenticator.js";
+import { InvalidCredentialsError } from "../authenticator.js";
 import type { TokenClaims } from "./claims.js";
 import type { SecretClaims } from "./secrettokens.js";
 
 type TokenPayload = Readonly<Record<string, unknown>>;
 
-const wordOf = (value: unknown): string => (Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value);
+const jsonTypeName = (value: unknown): string => (Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value);
 
-const mismatch = (value: unknown, type: string): BadCredential => new BadCredential(`json: cannot unmarshal ${wordOf(value)} into Go value of type ${type}`);
+const mismatch = (value: unknown, type: string): InvalidCredentialsError => new InvalidCredentialsError(`json: cannot unmarshal ${jsonTypeName(value)} into Go value of type ${type}`);
 
 const readers = {
   text(value: unknown): string {
@@ -15,12 +15,12 @@ const readers = {
     return value;
   },
   date(value: unknown): number {
-    if (typeof value !== "number") throw new BadCredential("go-jose/go-jose/jwt: expected number value to unmarshal NumericDate");
+    if (typeof value !== "number") throw new InvalidCredentialsError("go-jose/go-jose/jwt: expected number value to unmarshal NumericDate");
     return Math.trunc(value);
   },
-  ref: (value: unknown) => structOf(value, "serviceaccount.ref", { name: "text", uid: "text" }),
+  ref: (value: unknown) => decodeStruct(value, "serviceaccount.ref", { name: "text", uid: "text" }),
   bound: (value: unknown) =>
-    structOf(value, "serviceaccount.kubernetes", {
+    decodeStruct(value, "serviceaccount.kubernetes", {
       namespace: "text",
       node: "ref",
       pod: "ref",
@@ -31,7 +31,7 @@ const readers = {
 } as const;
 
 /** Reads only these fields. null counts as absent. */
-function structOf(value: unknown, type: string, fields: Readonly<Record<string, "text" | "date" | "ref" | "bound">>): TokenPayload {
+function decodeStruct(value: unknown, type: string, fields: Readonly<Record<string, "text" | "date" | "ref" | "bound">>): TokenPayload {
   if (typeof value !== "object" || value === null || Array.isArray(value)) throw mismatch(value, type);
   const read: Record<string, unknown> = {};
   for (const [name, kind] of Object.entries(fields)) {
@@ -41,23 +41,23 @@ function structOf(value: unknown, type: string, fields: Readonly<Record<string, 
   return read;
 }
 
-function audienceOf(value: unknown): readonly string[] {
+function decodeAudience(value: unknown): readonly string[] {
   const list = typeof value === "string" ? [value] : value;
   if (Array.isArray(list) && list.every((one) => typeof one === "string")) return list;
-  throw new BadCredential("go-jose/go-jose/jwt: expected string or array value to unmarshal to Audience");
+  throw new InvalidCredentialsError("go-jose/go-jose/jwt: expected string or array value to unmarshal to Audience");
 }
 
 const REGISTERED = { exp: "date", iat: "date", iss: "text", jti: "text", nbf: "date", sub: "text" } as const;
 
 function read(payload: Uint8Array, own: Readonly<Record<string, "text" | "bound">>): TokenPayload & { readonly aud: readonly string[] } {
   const value = JSON.parse(Buffer.from(payload).toString("utf8")) as TokenPayload;
-  const claims = structOf(value, "jwt.Claims", { ...REGISTERED, ...own });
-  return { ...claims, aud: value.aud === undefined ? [] : audienceOf(value.aud) };
+  const claims = decodeStruct(value, "jwt.Claims", { ...REGISTERED, ...own });
+  return { ...claims, aud: value.aud === undefined ? [] : decodeAudience(value.aud) };
 }
 
-export const claimsIn = (payload: Uint8Array): TokenClaims => read(payload, { "kubernetes.io": "bound" });
+export const parseClaims = (payload: Uint8Array): TokenClaims => read(payload, { "kubernetes.io": "bound" });
 
-export const secretClaimsIn = (payload: Uint8Array): SecretClaims & Pick<TokenClaims, "aud"> =>
+export const parseSecretClaims = (payload: Uint8Array): SecretClaims & Pick<TokenClaims, "aud"> =>
   read(payload, {
     "kubernetes.io/serviceaccount/namespace": "text",
     "kubernetes.io/serviceaccount/secret.name": "text",

@@ -3,13 +3,13 @@ import { createHash } from "node:crypto";
 import { quote } from "../../../apimachinery/field.js";
 import { loadOnce } from "../../codec/lazy.js";
 import type { UserInfo } from "../../pipeline/types.js";
-import { type AuthenticationRequest, BadCredential, type KnowsToken, type Soon, type TokenOwner } from "../authenticator.js";
-import { type TokenClaims, ownerOf } from "./claims.js";
+import { type AuthenticationRequest, InvalidCredentialsError, type TokenAuthenticator, type MaybePromise, type TokenAuthResult } from "../authenticator.js";
+import { type TokenClaims, validateClaims } from "./claims.js";
 import type { PublicKey } from "./keys.js";
-import { claimsIn, secretClaimsIn } from "./payload.js";
-import { type SecretTokenOptions, ownerOfSecretToken, SECRET_ISSUER } from "./secrettokens.js";
+import { parseClaims, parseSecretClaims } from "./payload.js";
+import { type SecretTokenOptions, validateSecretToken, SECRET_ISSUER } from "./secrettokens.js";
 
-interface Verifying extends SecretTokenOptions {
+interface TokenVerifierOptions extends SecretTokenOptions {
   /** The issuers whose tokens are checked. */
   readonly issuers: readonly string[];
   /** The audiences of tokens that name none. */
@@ -22,7 +22,7 @@ interface Verifying extends SecretTokenOptions {
 const jose = loadOnce(() => import("jose"));
 
 /** Enough for all tokens that are in use at a time; each costs about a kilobyte. */
-const KEPT = 1024;
+const TOKEN_CACHE_SIZE = 1024;
 const RSA = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"];
 
 interface TokenHeader {
@@ -41,11 +41,11 @@ interface ParsedToken {
 interface SignedToken {
   readonly sub?: string;
   readonly aud: readonly string[];
-  owner(at: number, note: AuthenticationRequest["note"]): Soon<UserInfo>;
+  owner(at: number, note: AuthenticationRequest["note"]): MaybePromise<UserInfo>;
 }
 
 /** The JSON object in a part of a token; undefined where there is none. */
-function partOf(text: string): Readonly<Record<string, unknown>> | undefined {
+function decodeSegment(text: string): Readonly<Record<string, unknown>> | undefined {
   if (!/^[\w-]+$/.test(text) || text.length % 4 === 1) return undefined;
   try {
     const value: unknown = JSON.parse(Buffer.from(text, "base64url").toString("utf8"));
@@ -56,11 +56,11 @@ function partOf(text: string): Readonly<Record<string, unknown>> | undefined {
 }
 
 /** The claims of a token before its signature is checked. undefined: it is not a signed token. */
-function read(token: string): ParsedToken | undefined {
+function parseToken(token: string): ParsedToken | undefined {
   const [header = "", payload = "", signature, ...more] = token.split(".", 4);
   if (signature === undefined || more.length > 0 || !/^[\w-]*$/.test(signature) || signature.length % 4 === 1) return undefined;
-  const { iss, "kubernetes.io": bound } = partOf(payload) ?? {};
-  const first = typeof iss === "string" ? (partOf(header) as TokenHeader | undefined) : undefined;
+  const { iss, "kubernetes.io": bound } = decodeSegment(payload) ?? {};
+  const first = typeof iss === "string" ? (decodeSegment(header) as TokenHeader | undefined) : undefined;
   const isText = (value: unknown): boolean => value === undefined || value === null || typeof value === "string";
   return first && isText(first.alg) && isText(first.kid) ? { header: first, issuer: iss as string, isBound: bound !== undefined } : undefined;
 }
@@ -71,20 +71,20 @@ const listed = (texts: readonly string[]): string => `[${texts.map(quote).join("
  * Authenticates these tokens. The signature is checked once; each request checks that the token has not expired, and that the objects that it is bound to still
  * exist.
  */
-export function serviceAccountTokens({ issuers, audiences: own, keys, now, ...keeping }: Verifying): KnowsToken {
+export function serviceAccountTokenAuthenticator({ issuers, audiences: own, keys, now, ...secretOptions }: TokenVerifierOptions): TokenAuthenticator {
   /** Verified tokens by their digests, the last used one at the end. */
   const verified = new Map<string, SignedToken>();
   const keep = (digest: string, token: SignedToken): void => {
     verified.delete(digest);
     verified.set(digest, token);
-    if (verified.size > KEPT) verified.delete(verified.keys().next().value as string);
+    if (verified.size > TOKEN_CACHE_SIZE) verified.delete(verified.keys().next().value as string);
   };
 
-  const judge = ({ sub = "", aud, owner }: SignedToken, wanted: readonly string[], note: AuthenticationRequest["note"]): Soon<TokenOwner> => {
+  const judge = ({ sub = "", aud, owner }: SignedToken, wanted: readonly string[], note: AuthenticationRequest["note"]): MaybePromise<TokenAuthResult> => {
     if (aud.length === 0) note?.("authentication.k8s.io/legacy-token", sub);
     const meant = aud.length > 0 ? aud : own;
     const audiences = wanted.filter((audience) => meant.includes(audience));
-    if (audiences.length === 0) throw new BadCredential(`token audiences ${listed(meant)} is invalid for the target audiences ${listed(wanted)}`);
+    if (audiences.length === 0) throw new InvalidCredentialsError(`token audiences ${listed(meant)} is invalid for the target audiences ${listed(wanted)}`);
     const user = owner(now(), note);
     return user instanceof Promise ? user.then((one) => ({ user: one, audiences })) : { user, audiences };
   };
@@ -92,7 +92,7 @@ export function serviceAccountTokens({ issuers, audiences: own, keys, now, ...ke
   const bound = (claims: TokenClaims): SignedToken => ({
     ...claims,
     owner(at, note) {
-      const user = ownerOf(claims, keeping.find, at);
+      const user = validateClaims(claims, secretOptions.find, at);
       const { warnafter: due } = claims["kubernetes.io"] ?? {};
       if (due && at > due * 1000)
         note?.("authentication.k8s.io/stale-token", `subject: ${claims.sub ?? ""}, seconds after warning threshold: ${Math.floor(at / 1000) - due}`);
@@ -100,19 +100,19 @@ export function serviceAccountTokens({ issuers, audiences: own, keys, now, ...ke
     },
   });
   const ofSecret = (payload: Uint8Array, token: string): SignedToken => {
-    const claims = secretClaimsIn(payload);
-    return { ...claims, owner: (at, note) => ownerOfSecretToken(claims, token, keeping, at, note) };
+    const claims = parseSecretClaims(payload);
+    return { ...claims, owner: (at, note) => validateSecretToken(claims, token, secretOptions, at, note) };
   };
 
   const verify = async (token: string, { kid }: TokenHeader, open: (payload: Uint8Array) => SignedToken): Promise<SignedToken> => {
     const usable = keys().filter(({ id }) => !kid || id === kid);
-    if (usable.length === 0) throw new BadCredential("invalid signature, no keys found");
+    if (usable.length === 0) throw new InvalidCredentialsError("invalid signature, no keys found");
     const { compactVerify } = await jose();
     for (const { algorithm, key } of usable) {
       const found = await compactVerify(token, key, { algorithms: algorithm === "RS256" ? RSA : [algorithm] }).catch(() => undefined);
       if (found) return open(found.payload);
     }
-    throw new BadCredential("go-jose/go-jose: error in cryptographic primitive");
+    throw new InvalidCredentialsError("go-jose/go-jose: error in cryptographic primitive");
   };
 
   return (token, wanted, note) => {
@@ -122,13 +122,13 @@ export function serviceAccountTokens({ issuers, audiences: own, keys, now, ...ke
       keep(digest, known);
       return judge(known, wanted, note);
     }
-    const said = read(token);
+    const said = parseToken(token);
     if (!said) return undefined;
     // the cluster's own issuer may have the same name
     const isOurs = issuers.includes(said.issuer);
     const isOfSecret = said.issuer === SECRET_ISSUER && !(isOurs && said.isBound);
     if (!isOurs && !isOfSecret) return undefined;
-    return verify(token, said.header, (payload) => (isOfSecret ? ofSecret(payload, token) : bound(claimsIn(payload)))).then((signed) => {
+    return verify(token, said.header, (payload) => (isOfSecret ? ofSecret(payload, token) : bound(parseClaims(payload)))).then((signed) => {
       keep(digest, signed);
       return judge(signed, wanted, note);
     });

@@ -11,22 +11,22 @@ const META = "io.k8s.apimachinery.pkg.apis.meta";
 const LIST_META = `${META}.v1.ListMeta`;
 
 /** Parses a stored object, unless it is parsed already. */
-type ObjectOf = (entry: KeyValue, kind: Kind) => object;
+type EntryDecoder = (entry: KeyValue, kind: Kind) => object;
 
 /** Messages of stored objects, as long as the entry exists: lists and watches of the same object share one. */
 const messages = new WeakMap<KeyValue, { readonly schema: KindSchema; readonly bytes: Buffer }>();
 
-function entryMessage(entry: KeyValue, kind: Kind, objectOf: ObjectOf): Buffer {
+function entryMessage(entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer {
   const { schema } = kind;
   const known = messages.get(entry);
   if (known?.schema === schema) return known.bytes;
-  const bytes = encodeMessage(schema.name, objectOf(entry, kind), true);
+  const bytes = encodeMessage(schema.name, decodeEntry(entry, kind), true);
   messages.set(entry, { schema, bytes });
   return bytes;
 }
 
 /** The struct for an apiVersion and kind; undefined when there is no protobuf form (Table, a custom resource). */
-function structOf(apiVersion: string, kind: string): string | undefined {
+function findStructName(apiVersion: string, kind: string): string | undefined {
   const [group, version] = apiVersion.includes("/") ? (apiVersion.split("/") as [string, string]) : ["", apiVersion];
   if (group === "meta.k8s.io" && kind === "PartialObjectMetadata") return `${META}.v1.PartialObjectMetadata`;
   // discovery documents of the legacy API have no version. Source: discovery stripVersionEncoder
@@ -40,29 +40,29 @@ function structOf(apiVersion: string, kind: string): string | undefined {
  */
 export function encodeProtobuf(object: { readonly kind?: string; readonly apiVersion?: string }, schema?: KindSchema): Buffer | undefined {
   const { apiVersion = "", kind = "" } = object;
-  const struct = schema && hasProtobuf(schema) ? schema.name : structOf(apiVersion, kind);
+  const struct = schema && hasProtobuf(schema) ? schema.name : findStructName(apiVersion, kind);
   return struct ? wrap(apiVersion, kind, encodeMessage(struct, object)) : undefined;
 }
 
 /** The length of `encodeProtobuf`, without the bytes. Members of the object must not be modified afterwards. */
 export function measureProtobuf(object: { readonly kind?: string; readonly apiVersion?: string }, schema: KindSchema): number | undefined {
   const { apiVersion = "", kind = "" } = object;
-  const struct = hasProtobuf(schema) ? schema.name : structOf(apiVersion, kind);
+  const struct = hasProtobuf(schema) ? schema.name : findStructName(apiVersion, kind);
   return struct ? wrappedLength(apiVersion, kind, measureMessage(struct, object)) : undefined;
 }
 
 /** A stored object in its envelope. */
-export const encodeEntry = (entry: KeyValue, kind: Kind, objectOf: ObjectOf): Buffer =>
-  wrap(apiVersionOf(kind), kind.kind, entryMessage(entry, kind, objectOf));
+export const encodeEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer =>
+  wrap(apiVersionOf(kind), kind.kind, entryMessage(entry, kind, decodeEntry));
 
 /** Makes the message of an entry in advance, so that a list can be built quickly. */
-export const prepareEntry = (entry: KeyValue, kind: Kind, objectOf: ObjectOf): void => void entryMessage(entry, kind, objectOf);
+export const prepareEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): void => void entryMessage(entry, kind, decodeEntry);
 
 /** A list of stored objects: the bytes around the items, and those of each item; `metadata` is the ListMeta. */
-export function encodeList(kind: Kind, metadata: object, entries: readonly KeyValue[], objectOf: ObjectOf): ListFrame & { item(entry: KeyValue): Buffer } {
-  const messages = entries.map((entry) => entryMessage(entry, kind, objectOf));
+export function encodeList(kind: Kind, metadata: object, entries: readonly KeyValue[], decodeEntry: EntryDecoder): ListFrame & { item(entry: KeyValue): Buffer } {
+  const messages = entries.map((entry) => entryMessage(entry, kind, decodeEntry));
   const frame = listEnvelope(apiVersionOf(kind), kind.listKind ?? `${kind.kind}List`, encodeMessage(LIST_META, metadata), messages);
-  return { ...frame, item: (entry) => listItem(entryMessage(entry, kind, objectOf)) };
+  return { ...frame, item: (entry) => listItem(entryMessage(entry, kind, decodeEntry)) };
 }
 
 export { watchFrame } from "./envelope.js";

@@ -4,7 +4,7 @@ import { WireType } from "@bufbuild/protobuf/wire";
 import type { GoScalar, TypeRef } from "../../../kinds/schema/types.js";
 import { DecodeError } from "../errors.js";
 import { ProtobufCursor, eof } from "./cursor.js";
-import { type MessageField, type ProtobufMessage, messageOf } from "./messages.js";
+import { type MessageField, type ProtobufMessage, getMessageDescriptor } from "./messages.js";
 import { readSpecial, type SpecialReader } from "./specials.js";
 
 type DecodedFields = Record<string, unknown>;
@@ -57,7 +57,7 @@ function fields(reader: ProtobufCursor, message: string, read: Parameters<Specia
     const tag = readTag(reader);
     checkTag(tag, message);
     const wire = (expected: WireType, field: string): void => {
-      if (tag.wire !== expected) throw wrongWire(tag.wire, field);
+      if (tag.wire !== expected) throw wrongWireTypeError(tag.wire, field);
     };
     if (!read(tag.no, wire)) skipField(reader, tag.start);
   }
@@ -105,7 +105,7 @@ const SPECIALS: SpecialReader = {
   message: (reader, struct, into) => reader.within(() => readStruct(reader, struct, into)),
 };
 
-const wireOf = (type: TypeRef): WireType => (type.k === "scalar" ? WIRE[type.name] : WireType.LengthDelimited);
+const getWireType = (type: TypeRef): WireType => (type.k === "scalar" ? WIRE[type.name] : WireType.LengthDelimited);
 
 /** Reads one value; if a message occurs twice, the second is merged into the first. */
 function readValue(reader: ProtobufCursor, type: TypeRef, before: unknown): unknown {
@@ -124,7 +124,7 @@ function readValue(reader: ProtobufCursor, type: TypeRef, before: unknown): unkn
       reader.within(() =>
         fields(reader, "Items", (no, wire) => {
           if (no !== 1) return false;
-          wire(wireOf(type.of), "Items");
+          wire(getWireType(type.of), "Items");
           items.push(readValue(reader, type.of, undefined));
           return true;
         }),
@@ -146,11 +146,11 @@ function readEntry(reader: ProtobufCursor, of: TypeRef, into: DecodedFields): vo
     else if (no === 2) value = readValue(reader, of, value);
     else skipField(reader, start);
   }
-  define(into, key, value === undefined ? zeroOf(of) : value);
+  define(into, key, value === undefined ? zeroValue(of) : value);
 }
 
 /** The value of a map entry that has none. */
-function zeroOf(type: TypeRef): unknown {
+function zeroValue(type: TypeRef): unknown {
   if (type.k === "struct") return {};
   if (type.k !== "scalar") return null;
   return type.name === "string" || type.name === "bytes" ? "" : type.name === "bool" ? false : 0;
@@ -176,17 +176,17 @@ function readMessage(reader: ProtobufCursor, message: ProtobufMessage, out: Deco
   }
 }
 
-const wrongWire = (wire: number, field: string): DecodeError => new DecodeError(`proto: wrong wireType = ${wire} for field ${field}`);
+const wrongWireTypeError = (wire: number, field: string): DecodeError => new DecodeError(`proto: wrong wireType = ${wire} for field ${field}`);
 
 function readField(reader: ProtobufCursor, field: MessageField, wire: number, out: DecodedFields): void {
   if ("message" in field) {
-    if (wire !== WireType.LengthDelimited) throw wrongWire(wire, field.go);
+    if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.go);
     reader.within(() => readMessage(reader, field.message, out));
     return;
   }
   const { type, json } = field;
   if (type.k === "map") {
-    if (wire !== WireType.LengthDelimited) throw wrongWire(wire, field.go);
+    if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.go);
     out[json] ??= {};
     reader.within(() => readEntry(reader, type.of, out[json] as DecodedFields));
     return;
@@ -194,21 +194,21 @@ function readField(reader: ProtobufCursor, field: MessageField, wire: number, ou
   if (type.k === "list" && !type.message) {
     out[json] ??= [];
     const items = out[json] as unknown[];
-    const expected = wireOf(type.of);
+    const expected = getWireType(type.of);
     if (wire === expected) items.push(readValue(reader, type.of, undefined));
     else if (wire === WireType.LengthDelimited && type.of.k === "scalar") {
       reader.within(() => {
         while (reader.pos < reader.end) items.push(readValue(reader, type.of, undefined));
       });
-    } else throw wrongWire(wire, field.go);
+    } else throw wrongWireTypeError(wire, field.go);
     return;
   }
-  if (wire !== wireOf(type)) throw wrongWire(wire, field.go);
+  if (wire !== getWireType(type)) throw wrongWireTypeError(wire, field.go);
   out[json] = readValue(reader, type, out[json]);
 }
 
 function readStruct(reader: ProtobufCursor, struct: string, into: DecodedFields): void {
-  const message = messageOf(struct);
+  const message = getMessageDescriptor(struct);
   if (!message) throw new Error(`no protobuf message of ${struct}`);
   readMessage(reader, message, into);
 }

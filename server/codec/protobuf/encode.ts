@@ -5,7 +5,7 @@
 import { WireType } from "@bufbuild/protobuf/wire";
 import type { GoScalar, TypeRef } from "../../../kinds/schema/types.js";
 import { byBytes } from "../plan.js";
-import { type MessageField, type ProtobufMessage, messageOf } from "./messages.js";
+import { type MessageField, type ProtobufMessage, getMessageDescriptor } from "./messages.js";
 import type { ProtobufSink } from "./sink.js";
 import { isAbsent, writeSpecial } from "./specials.js";
 
@@ -24,7 +24,7 @@ const NOTHING: EncodedFields = Object.freeze({});
 function structWriter(struct: string): Write {
   let write = writers.get(struct);
   if (!write) {
-    const message = messageOf(struct);
+    const message = getMessageDescriptor(struct);
     if (!message) throw new Error(`no protobuf message of ${struct}`);
     // the schemas of custom resources are recursive, so the entry must exist before the fields are compiled
     let compiled: Write | undefined;

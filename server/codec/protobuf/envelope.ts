@@ -8,7 +8,7 @@ import { ProtobufCursor } from "./cursor.js";
 const MAGIC = Buffer.from([0x6b, 0x38, 0x73, 0x00]);
 
 /** The contents of an envelope: the type as the client sent it, and the message. */
-export interface Unknown {
+export interface RuntimeUnknown {
   readonly apiVersion: string;
   readonly kind: string;
   readonly raw: Buffer;
@@ -16,7 +16,7 @@ export interface Unknown {
 
 /** Puts a message into an envelope. The content type and the encoding are empty for protobuf, but are written. */
 export function wrap(apiVersion: string, kind: string, message: Uint8Array): Buffer {
-  const head = headOf(apiVersion, kind);
+  const head = envelopeHeader(apiVersion, kind);
   const out = Buffer.allocUnsafe(head.length + fieldLength(message.length) + EMPTY_FIELDS);
   out.set(head);
   const start = writeTag(out, head.length, 2, message.length);
@@ -28,7 +28,7 @@ export function wrap(apiVersion: string, kind: string, message: Uint8Array): Buf
 /** The beginning of the last envelope of each kind. Only built-in kinds have one. */
 const heads = new Map<string, { readonly apiVersion: string; readonly bytes: Uint8Array }>();
 
-function headOf(apiVersion: string, kind: string): Uint8Array {
+function envelopeHeader(apiVersion: string, kind: string): Uint8Array {
   const known = heads.get(kind);
   if (known?.apiVersion === apiVersion) return known.bytes;
   const writer = new BinaryWriter().raw(MAGIC);
@@ -44,7 +44,7 @@ export const wrappedLength = (apiVersion: string, kind: string, message: number)
   wrap(apiVersion, kind, NOTHING).length - 2 + fieldLength(message);
 
 /** Opens an envelope. Throws DecodeError. */
-export function unwrap(body: Buffer): Unknown {
+export function unwrap(body: Buffer): RuntimeUnknown {
   if (body.length === 0) throw new DecodeError("empty data");
   if (!body.subarray(0, MAGIC.length).equals(MAGIC))
     throw new DecodeError("provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]");

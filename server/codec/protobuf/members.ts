@@ -3,7 +3,7 @@
  * spec. So the bytes of each member are made once.
  */
 import { type EncodedFields, type FieldWrite, fieldWriter } from "./encode.js";
-import { type MessageField, messageOf } from "./messages.js";
+import { type MessageField, getMessageDescriptor } from "./messages.js";
 import { ProtobufSink } from "./sink.js";
 
 interface MemberWriter {
@@ -28,7 +28,7 @@ const sizes = new WeakMap<object, { readonly field: MessageField; readonly bytes
 function writersOf(struct: string): readonly MemberWriter[] {
   let members = writers.get(struct);
   if (!members) {
-    const message = messageOf(struct);
+    const message = getMessageDescriptor(struct);
     if (!message) throw new Error(`no protobuf message of ${struct}`);
     members = message.fields.map((field) => ({ field, write: fieldWriter(field) }));
     writers.set(struct, members);

@@ -33,7 +33,7 @@ export interface ProtobufMessage {
 const messages = new Map<string, ProtobufMessage>();
 
 /** The message of a struct; undefined when it has none (Table). Throws on unknown names. */
-export function messageOf(struct: string): ProtobufMessage | undefined {
+export function getMessageDescriptor(struct: string): ProtobufMessage | undefined {
   let message = messages.get(struct);
   if (!message) {
     const fact = mustStruct(struct);

@@ -17,7 +17,7 @@ type YamlFields = Record<string, unknown>;
 
 const INT64 = 2n ** 63n;
 
-export function keyOf(value: YamlScalar, text: string): YamlKey {
+export function toYamlKey(value: YamlScalar, text: string): YamlKey {
   if (typeof value === "string") return { name: value };
   if (value === null) return { name: "", type: "nil" };
   if (typeof value === "boolean") return { name: String(value), type: "bool" };
@@ -36,10 +36,10 @@ function singleFloat(value: number): string {
   }
 }
 
-const shown = ({ name, type }: YamlKey): string => (type === undefined ? quote(name) : name);
+const formatKey = ({ name, type }: YamlKey): string => (type === undefined ? quote(name) : name);
 
 /** Throws Go's error for a key that JSON cannot have. */
-function refuseKey({ name, type }: YamlKey, value: unknown): never {
+function throwUnsupportedKey({ name, type }: YamlKey, value: unknown): never {
   const [of, key] = type === "nil" ? ["%!s(<nil>)", "<nil>"] : [type, `0x${BigInt(name).toString(16)}`];
   throw new DecodeError(`unsupported map key of type: ${of}, key: ${key}, value: ${goSyntax(value)}`);
 }
@@ -55,9 +55,9 @@ export class Mapping {
 
   set(key: YamlKey, value: unknown, line: number): void {
     const { name, type } = key;
-    if (type === "nil" || type === "uint64") refuseKey(key, value);
+    if (type === "nil" || type === "uint64") throwUnsupportedKey(key, value);
     if (Object.hasOwn(this.fields, name)) {
-      if (this.types?.get(name) === type) this.duplicates.push(`line ${line}: key ${shown(key)} already set in map`);
+      if (this.types?.get(name) === type) this.duplicates.push(`line ${line}: key ${formatKey(key)} already set in map`);
     } else {
       if (name < this.last) this.sorted = false;
       this.last = name;

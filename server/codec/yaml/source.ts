@@ -15,17 +15,17 @@ const CONTROLS = "control characters are not allowed";
 const CONTROL = /[^\P{Cc}\t\n\r\u0085]|[\ufffe\uffff]/u;
 const LONE = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/;
 
-export function sourceOf(given: string | Uint8Array): YamlSource {
-  if (typeof given === "string") return sourceOfText(given);
+export function decodeSource(given: string | Uint8Array): YamlSource {
+  if (typeof given === "string") return sourceFromText(given);
   const bytes = Buffer.from(given.buffer, given.byteOffset, given.byteLength);
   const mark = bytes.length >= 2 ? bytes.readUInt16BE(0) : 0;
-  if (mark === 0xfffe || mark === 0xfeff) return sourceOfUtf16(bytes.subarray(2), mark === 0xfeff);
-  if (isUtf8(bytes)) return sourceOfText(bytes.toString("utf8"));
+  if (mark === 0xfffe || mark === 0xfeff) return sourceFromUtf16(bytes.subarray(2), mark === 0xfeff);
+  if (isUtf8(bytes)) return sourceFromText(bytes.toString("utf8"));
   const { at, fault } = badUtf8(bytes);
-  return sourceOfText(bytes.toString("utf8", 0, at), fault);
+  return sourceFromText(bytes.toString("utf8", 0, at), fault);
 }
 
-function sourceOfText(given: string, fault?: string): YamlSource {
+function sourceFromText(given: string, fault?: string): YamlSource {
   const marked = given.startsWith("\ufeff");
   const text = marked ? given.slice(1) : given;
   const at = text.search(CONTROL);
@@ -33,7 +33,7 @@ function sourceOfText(given: string, fault?: string): YamlSource {
   return fault ? cutOff(text, text.length, marked ? 3 : 0, utf8Size, fault) : { text: text + END };
 }
 
-function sourceOfUtf16(bytes: Buffer, big: boolean): YamlSource {
+function sourceFromUtf16(bytes: Buffer, big: boolean): YamlSource {
   const whole = bytes.subarray(0, bytes.length & ~1);
   const text = (big ? Buffer.from(whole).swap16() : whole).toString("utf16le");
   const lone = text.isWellFormed() ? -1 : text.search(LONE);

@@ -2,7 +2,7 @@
 import { exactText } from "../../../apimachinery/exact.js";
 import { DecodeError } from "../errors.js";
 import { RawText, WALKED_DEPTH } from "../json.js";
-import { type YamlKey, keyOf, Mapping } from "./mapping.js";
+import { type YamlKey, toYamlKey, Mapping } from "./mapping.js";
 import type { Nodes } from "./nodes.js";
 import { goSyntax, resolvePlain, resolveTagged, type YamlScalar } from "./resolve.js";
 
@@ -106,7 +106,7 @@ export class YamlValues {
     const kind = nodes.kinds[node];
     const value: YamlScalar = kind === "text" ? text : kind === "plain" ? resolvePlain(text) : resolveTagged(nodes.name(node), text);
     const top = this.open[this.open.length - 1];
-    if (top?.mapping && !top.key) top.key = keyOf(value, text);
+    if (top?.mapping && !top.key) top.key = toYamlKey(value, text);
     else if (typeof value !== "number" || Number.isFinite(value)) this.place(value);
     else throw new DecodeError(`json: unsupported value: ${Number.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf"}`);
   }

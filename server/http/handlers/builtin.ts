@@ -1,7 +1,7 @@
 /** Requests on built-in kinds. Source: apiserver pkg/endpoints/installer.go registerResourceHandlers. */
 import { scale } from "../../../kinds/autoscaling/scale/index.js";
 import type { Verb } from "../../../kinds/kind.js";
-import { badRequest, custom, methodNotSupported } from "../../errors.js";
+import { badRequest, customError, methodNotSupported } from "../../errors.js";
 import type { PatchType } from "../../pipeline/patch.js";
 import { type KindRouting, resourceError } from "./routing.js";
 
@@ -25,7 +25,7 @@ export const BUILT_IN_ROUTING: KindRouting = {
   },
   // Source: go-restful RouterJSR311.detectRoute
   checkPatch(type) {
-    if (!PATCH_TYPES.includes(type)) throw custom(415, "UnsupportedMediaType", "415: Unsupported Media Type", {});
+    if (!PATCH_TYPES.includes(type)) throw customError(415, "UnsupportedMediaType", "415: Unsupported Media Type", {});
   },
   methodError({ reply }) {
     // the router refuses before the handler that would warn

@@ -1,15 +1,15 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Kind } from "../../../kinds/kind.js";
 import { hasProtobuf } from "../../../kinds/schema/index.js";
-import type { RequestCounts } from "../../counts/requests.js";
+import type { RequestMetrics } from "../../counts/requests.js";
 import type { ChosenHit, RequestFaults } from "../../faults/requests.js";
 import type { VerbResponse, RequestContext, Services, RequestTarget, UserInfo } from "../../pipeline/types.js";
 import type { StreamingRuntime } from "../../streams/pods.js";
 import { negotiate } from "../negotiate.js";
-import { patienceOf } from "../patience.js";
+import { getRequestDeadline } from "../patience.js";
 import type { WriteQuery } from "../query.js";
 import type { ResourcePath } from "../requestinfo.js";
-import { includeObjectOf, type Rendering, sendAnswer } from "../respond.js";
+import { parseIncludeObject, type ResponseOptions, sendResponse } from "../respond.js";
 import { Warnings } from "../warnings.js";
 import type { StreamClock } from "../watchstream.js";
 import type { KindRouting } from "./routing.js";
@@ -22,7 +22,7 @@ export interface DispatchServices {
   readonly streams: Set<() => void>;
   readonly pods?: StreamingRuntime;
   readonly faults?: RequestFaults;
-  readonly counts?: Pick<RequestCounts, "watching">;
+  readonly counts?: Pick<RequestMetrics, "watching">;
   /** The fault that hits the watch which is asked for. */
   readonly hit?: ChosenHit;
   /** Whether a component of the process asks: see RequestContext. */
@@ -41,7 +41,7 @@ export interface ResourceRequest {
 }
 
 /** The verb by the method, as authorizers and error messages have it. */
-export const VERB_OF: Readonly<Record<string, string>> = { GET: "get", POST: "create", PUT: "update", PATCH: "patch", DELETE: "delete" };
+export const VERB_BY_METHOD: Readonly<Record<string, string>> = { GET: "get", POST: "create", PUT: "update", PATCH: "patch", DELETE: "delete" };
 
 /** What upstream has no table converter for: reviews, what is posted below an object, and a few views. */
 const isTableless = ({ verbs, views, connect }: Kind, subresource: string): boolean =>
@@ -85,28 +85,28 @@ export class ResourceCall implements ResourceRequest {
   }
 
   /** Negotiates the form of the answer. Throws 406. */
-  negotiate(): Rendering {
+  negotiate(): ResponseOptions {
     const accepted = negotiate(this.request.headers.accept, {
       routed: this.routing.hasRouter,
       watchable: !this.path.name && this.method === "GET",
       protobuf: hasProtobuf(this.kind.schema),
       tables: !isTableless(this.kind, this.path.subresource),
     });
-    return { accepted, now: this.server.services.now(), includeObject: () => includeObjectOf(this.query) };
+    return { accepted, now: this.server.services.now(), includeObject: () => parseIncludeObject(this.query) };
   }
 
   /** The request, as the pipeline needs it. */
-  contextOf(options: Pick<WriteQuery, "dryRun"> & Partial<WriteQuery>): RequestContext {
+  createRequestContext(options: Pick<WriteQuery, "dryRun"> & Partial<WriteQuery>): RequestContext {
     const { audit } = this.request;
     return {
       user: this.user,
-      verb: VERB_OF[this.request.method],
+      verb: VERB_BY_METHOD[this.request.method],
       userAgent: this.request.headers["user-agent"] ?? "",
       fieldManager: options.fieldManager ?? "",
       dryRun: options.dryRun,
       fieldValidation: options.fieldValidation ?? "Ignore",
       options: options.options,
-      patience: patienceOf(this.query),
+      deadline: getRequestDeadline(this.query),
       trusted: this.server.trusted,
       warn: (text) => this.warnings.add(text),
       annotate: audit && ((key, value, level) => audit.annotate(key, value, level)),
@@ -114,9 +114,9 @@ export class ResourceCall implements ResourceRequest {
   }
 
   /** Sends an answer of the pipeline. Most are there at once. */
-  send(answer: VerbResponse | Promise<VerbResponse>, rendering: Rendering, kind = this.kind): Promise<void> {
-    const send = (made: VerbResponse): Promise<void> => sendAnswer(this.reply, made, kind, rendering);
-    return answer instanceof Promise ? answer.then(send) : send(answer);
+  send(response: VerbResponse | Promise<VerbResponse>, rendering: ResponseOptions, kind = this.kind): Promise<void> {
+    const send = (resolved: VerbResponse): Promise<void> => sendResponse(this.reply, resolved, kind, rendering);
+    return response instanceof Promise ? response.then(send) : send(response);
   }
 }
 

@@ -1,14 +1,14 @@
 /** Requests on a collection: list, watch and deletecollection. Source: apiserver pkg/endpoints/handlers get.go ListResource, delete.go DeleteCollection. */
 import { ALL_VERBS } from "../../../kinds/kind.js";
-import { notSupportedOn } from "../../errors.js";
+import { actionNotSupported } from "../../errors.js";
 import { removeCollection } from "../../pipeline/deletecollection.js";
 import { list } from "../../pipeline/list.js";
 import { resourceName } from "../../pipeline/objects.js";
 import { read } from "../../pipeline/reading.js";
-import { selectionOf } from "../../pipeline/selection.js";
+import { parseSelection } from "../../pipeline/selection.js";
 import { auditOptions } from "../audited.js";
 import { decodeDeleteOptions } from "../body.js";
-import { deleteQuery, listQuery } from "../query.js";
+import { parseDeleteQuery, parseListQuery } from "../query.js";
 import { sendPage } from "../respond.js";
 import type { ResourceCall } from "./call.js";
 import { watchCollection } from "./watch.js";
@@ -17,9 +17,9 @@ import { watchCollection } from "./watch.js";
 export async function listOrWatch(call: ResourceCall): Promise<void> {
   const { kind, path } = call;
   const rendering = call.negotiate();
-  const query = listQuery(call.query, path.watch, call.server.services.kinds.release);
-  if (query.watch && !(kind.verbs ?? ALL_VERBS).includes("watch")) throw notSupportedOn(resourceName(kind), "watch");
-  const selection = selectionOf(kind, query.labelSelector, query.fieldSelector, path.name);
+  const query = parseListQuery(call.query, path.watch, call.server.services.kinds.release);
+  if (query.watch && !(kind.verbs ?? ALL_VERBS).includes("watch")) throw actionNotSupported(resourceName(kind), "watch");
+  const selection = parseSelection(kind, query.labelSelector, query.fieldSelector, path.name);
   if (query.watch) return watchCollection(call, rendering, query, selection);
   const page = read(call.server.services, kind, (state) => list(state, kind, path.namespace, query, selection), path.namespace);
   return sendPage(call.reply, page instanceof Promise ? await page : page, rendering);
@@ -28,9 +28,9 @@ export async function listOrWatch(call: ResourceCall): Promise<void> {
 export async function deleteCollection(call: ResourceCall): Promise<void> {
   const { kind, path, request, server } = call;
   const rendering = call.negotiate();
-  const parameters = listQuery(call.query);
-  const selection = selectionOf(kind, parameters.labelSelector, parameters.fieldSelector);
-  const { options, dryRun } = deleteQuery(call.query, auditOptions(request, await decodeDeleteOptions(request)));
-  const page = await removeCollection(server.services, call.contextOf({ dryRun }), { kind, namespace: path.namespace, selection }, options, parameters);
+  const parameters = parseListQuery(call.query);
+  const selection = parseSelection(kind, parameters.labelSelector, parameters.fieldSelector);
+  const { options, dryRun } = parseDeleteQuery(call.query, auditOptions(request, await decodeDeleteOptions(request)));
+  const page = await removeCollection(server.services, call.createRequestContext({ dryRun }), { kind, namespace: path.namespace, selection }, options, parameters);
   return sendPage(call.reply, page, rendering);
 }

@@ -1,22 +1,22 @@
 /** Requests on subresources that are no view of their object: `pods/exec`, `pods/binding`, `services/proxy`. */
 import type { Kind } from "../../../kinds/kind.js";
 import { loadOnce } from "../../codec/lazy.js";
-import { badRequest, notSupportedHere } from "../../errors.js";
-import { admitConnection, typeBelow } from "../../pipeline/connect.js";
+import { badRequest, notImplemented } from "../../errors.js";
+import { admitConnection, subresourceBodyType } from "../../pipeline/connect.js";
 import { get } from "../../pipeline/get.js";
-import { hookOf } from "../../pipeline/resources/types.js";
-import { pathBehind } from "../../proxy/names.js";
+import { getResourceHook } from "../../pipeline/resources/types.js";
+import { getProxyPath } from "../../proxy/names.js";
 import type { PodCall } from "../../streams/call.js";
 import type { StreamingRuntime } from "../../streams/pods.js";
 import { auditObject } from "../audited.js";
 import { decodeBody } from "../body.js";
 import { connectOptions } from "../connectoptions.js";
 import { negotiate } from "../negotiate.js";
-import { writeQuery } from "../query.js";
-import { pathOf } from "../requestinfo.js";
-import { type ResourceCall, VERB_OF } from "./call.js";
+import { parseWriteQuery } from "../query.js";
+import { stripQuery } from "../requestinfo.js";
+import { type ResourceCall, VERB_BY_METHOD } from "./call.js";
 
-const runningPods = loadOnce(() => import("../../streams/index.js"));
+const loadStreams = loadOnce(() => import("../../streams/index.js"));
 const proxy = loadOnce(() => import("../../proxy/index.js"));
 
 type KindConnection = NonNullable<Kind["connect"]>[number];
@@ -27,45 +27,45 @@ export async function connectObject(call: ResourceCall): Promise<void> {
   const connect = kind.connect?.find(({ name }) => name === path.subresource);
   if (!connect) throw call.routing.subresourceError(call);
   const isProxied = path.subresource === "proxy";
-  const verb = VERB_OF[method] ?? (isProxied && method === "OPTIONS" ? "get" : "");
+  const verb = VERB_BY_METHOD[method] ?? (isProxied && method === "OPTIONS" ? "get" : "");
   if (!connect.verbs.includes(verb)) throw call.routing.methodError(call);
-  const type = typeBelow(kind, path.subresource);
-  const behind = isProxied ? pathBehind(path.rest, pathOf(request.url)) : "";
+  const type = subresourceBodyType(kind, path.subresource);
+  const proxyPath = isProxied ? getProxyPath(path.rest, stripQuery(request.url)) : "";
   if (type.schema.builtIn && type.kind.endsWith("Options")) {
     if (query.has("dryRun")) throw badRequest("dryRun is not supported");
-    await admitConnection(server.services, call.contextOf({ dryRun: false }), target, connectOptions(type.schema, query, behind));
+    await admitConnection(server.services, call.createRequestContext({ dryRun: false }), target, connectOptions(type.schema, query, proxyPath));
   }
-  if (isProxied && server.pods) return (await proxy()).serveProxy(podCallOf(call, server.pods), kind.resource, behind);
-  if (kind.resource === "pods" && server.pods && (await reachIntoPod(call, server.pods))) return;
-  return postBelow(call, connect, verb);
+  if (isProxied && server.pods) return (await proxy()).serveProxy(createPodCall(call, server.pods), kind.resource, proxyPath);
+  if (kind.resource === "pods" && server.pods && (await servePodSubresource(call, server.pods))) return;
+  return createSubresource(call, connect, verb);
 }
 
 /** Answers false if the subresource is not about what runs in the pod. */
-async function reachIntoPod(call: ResourceCall, pods: StreamingRuntime): Promise<boolean> {
+async function servePodSubresource(call: ResourceCall, pods: StreamingRuntime): Promise<boolean> {
   const { subresource } = call.path;
   if (subresource === "log") negotiate(call.request.headers.accept, { tables: false, plain: true });
-  const { serveRunningPod } = await runningPods();
-  return serveRunningPod(subresource, podCallOf(call, pods));
+  const { serveRunningPod } = await loadStreams();
+  return serveRunningPod(subresource, createPodCall(call, pods));
 }
 
-function podCallOf({ user, path, query, request, reply, server }: ResourceCall, pods: StreamingRuntime): PodCall {
+function createPodCall({ user, path, query, request, reply, server }: ResourceCall, pods: StreamingRuntime): PodCall {
   const { services, clock, streams: open } = server;
   const { namespace, name } = path;
   return { services, pods, clock, open, user, namespace, name, query, request, reply };
 }
 
 /** Hands the body of a POST to the resource's own code: `pods/eviction` takes an Eviction. */
-async function postBelow(call: ResourceCall, connect: KindConnection, verb: string): Promise<void> {
+async function createSubresource(call: ResourceCall, connect: KindConnection, verb: string): Promise<void> {
   const { kind, path, query, request, server, target } = call;
   const { services } = server;
-  const post = hookOf(services, kind)?.connect?.[path.subresource];
+  const post = getResourceHook(services, kind)?.connect?.[path.subresource];
   if (!post) {
     get(services, target);
-    throw notSupportedHere(`${kind.resource}/${path.subresource}`);
+    throw notImplemented(`${kind.resource}/${path.subresource}`);
   }
   if (verb !== "create") throw call.routing.methodError(call);
   const rendering = call.negotiate();
-  const ctx = call.contextOf(writeQuery(query, "CreateOptions"));
+  const ctx = call.createRequestContext(parseWriteQuery(query, "CreateOptions"));
   const posted = { ...kind, ...connect, printer: undefined } as Kind;
   const body = auditObject(request, { ...posted, defaults: connect.defaults }, await decodeBody(request, undefined, posted, ctx, { accepts: connect.accepts }));
   return call.send(await post(body, target, ctx, services), rendering, posted);

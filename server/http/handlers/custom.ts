@@ -3,10 +3,10 @@ import { customPrinter } from "../../../kinds/apiextensions/objects/printer.js";
 import { scale } from "../../../kinds/autoscaling/scale/index.js";
 import type { Verb } from "../../../kinds/kind.js";
 import { AGE_COLUMN } from "../../../kinds/printing.js";
-import { badRequest, isBadRequest, notFound, notSupportedOn, unsupportedMediaType } from "../../errors.js";
+import { badRequest, isBadRequest, notFound, actionNotSupported, unsupportedMediaType } from "../../errors.js";
 import { resourceName } from "../../pipeline/objects.js";
-import { CUSTOM_PATCHES } from "../../pipeline/patch.js";
-import { VERB_OF } from "./call.js";
+import { CUSTOM_PATCH_TYPES } from "../../pipeline/patch.js";
+import { VERB_BY_METHOD } from "./call.js";
 import type { KindRouting } from "./routing.js";
 
 const COLLECTION_VERBS: Readonly<Record<string, Verb>> = { GET: "list", POST: "create", PATCH: "patch", DELETE: "deletecollection" };
@@ -32,10 +32,10 @@ export const CUSTOM_ROUTING: KindRouting = {
   },
   checkNamespace() {},
   checkPatch(type, { name }) {
-    if (!CUSTOM_PATCHES.includes(type)) throw unsupportedMediaType(CUSTOM_PATCHES);
+    if (!CUSTOM_PATCH_TYPES.includes(type)) throw unsupportedMediaType(CUSTOM_PATCH_TYPES);
     if (!name) throw nameMissing();
   },
-  methodError: ({ kind, method }) => notSupportedOn(resourceName(kind), VERB_OF[method] ?? ""),
+  methodError: ({ kind, method }) => actionNotSupported(resourceName(kind), VERB_BY_METHOD[method] ?? ""),
   subresourceError: ({ kind, path }) => notFound(resourceName(kind), path.name),
   // upstream wants to say what was expected, and asks a scheme that does not know it (rest.go transformDecodeError)
   scaleError: (error) => (isBadRequest(error) ? badRequest('no kind is registered for the type v1.Scale in scheme "pkg/runtime/scheme.go:111"') : error),

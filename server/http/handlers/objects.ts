@@ -7,7 +7,7 @@ import { read, readOne } from "../../pipeline/reading.js";
 import type { VerbResponse, Services } from "../../pipeline/types.js";
 import { auditObject, auditOptions } from "../audited.js";
 import { decodeBody, decodeDeleteOptions } from "../body.js";
-import { deleteQuery, writeQuery } from "../query.js";
+import { parseDeleteQuery, parseWriteQuery } from "../query.js";
 import type { ResourceCall } from "./call.js";
 
 /** A `watch` parameter means nothing here: one object is watched by a field selector on the collection. */
@@ -22,7 +22,7 @@ export async function getObject(call: ResourceCall): Promise<void> {
 async function write(call: ResourceCall, options: "CreateOptions" | "UpdateOptions", verb: typeof create): Promise<void> {
   const { kind, request, server, target } = call;
   const rendering = call.negotiate();
-  const ctx = call.contextOf(writeQuery(call.query, options));
+  const ctx = call.createRequestContext(parseWriteQuery(call.query, options));
   const object = auditObject(request, kind, await decodeBody(request, kind.schema, kind, ctx, { release: server.services.kinds.release }));
   return call.send(await verb(server.services, ctx, target, object), rendering);
 }
@@ -33,6 +33,6 @@ export const updateObject = (call: ResourceCall): Promise<void> => write(call, "
 export async function deleteObject(call: ResourceCall): Promise<void> {
   const { request, server, target } = call;
   const rendering = call.negotiate();
-  const { options, dryRun } = deleteQuery(call.query, auditOptions(request, await decodeDeleteOptions(request)));
-  return call.send(await remove(server.services, call.contextOf({ dryRun }), target, options), rendering);
+  const { options, dryRun } = parseDeleteQuery(call.query, auditOptions(request, await decodeDeleteOptions(request)));
+  return call.send(await remove(server.services, call.createRequestContext({ dryRun }), target, options), rendering);
 }

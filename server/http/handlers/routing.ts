@@ -1,6 +1,6 @@
 import type { Kind, Verb } from "../../../kinds/kind.js";
 import { isUpstreamResource } from "../../../kinds/upstream.js";
-import { type ApiError, notServedHere, unknownResource } from "../../errors.js";
+import { type ApiError, resourceNotImplemented, unknownResource } from "../../errors.js";
 import type { PatchType } from "../../pipeline/patch.js";
 import type { ResourcePath } from "../requestinfo.js";
 import type { ResourceCall } from "./call.js";
@@ -32,5 +32,5 @@ export interface KindRouting {
 
 /** The error for a resource that is not served. It says so if kube-apiserver has the resource and mockube has not. */
 export function resourceError({ group, version }: ResourcePath, name: string): ApiError {
-  return isUpstreamResource(group, version, name) ? notServedHere(group ? `${name}.${group}` : name) : unknownResource();
+  return isUpstreamResource(group, version, name) ? resourceNotImplemented(group ? `${name}.${group}` : name) : unknownResource();
 }

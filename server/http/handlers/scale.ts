@@ -3,11 +3,11 @@ import { readOne } from "../../pipeline/reading.js";
 import { getScale, putScale, SCALE_SCHEMA } from "../../pipeline/scale.js";
 import { auditObject } from "../audited.js";
 import { decodeBody } from "../body.js";
-import { writeQuery } from "../query.js";
+import { parseWriteQuery } from "../query.js";
 import type { ResourceCall, ResourceHandler } from "./call.js";
 import { patchObject } from "./patch.js";
 
-async function showScale(call: ResourceCall): Promise<void> {
+async function readScale(call: ResourceCall): Promise<void> {
   const { target, routing } = call;
   const rendering = call.negotiate();
   const scale = readOne(call.server.services, target, (state) => getScale(state, target));
@@ -17,7 +17,7 @@ async function showScale(call: ResourceCall): Promise<void> {
 async function updateScale(call: ResourceCall): Promise<void> {
   const { kind, request, routing, server, target } = call;
   const rendering = call.negotiate();
-  const ctx = call.contextOf(writeQuery(call.query, "UpdateOptions"));
+  const ctx = call.createRequestContext(parseWriteQuery(call.query, "UpdateOptions"));
   const expected = { ...kind, kind: "Scale", group: "autoscaling", version: "v1" };
   const scale = await decodeBody(request, SCALE_SCHEMA, expected, ctx).catch((error) => {
     throw routing.scaleError(error);
@@ -33,4 +33,4 @@ async function patchScale(call: ResourceCall): Promise<void> {
 
 export type ScaleVerb = "get" | "update" | "patch";
 export const SCALE_VERBS: readonly ScaleVerb[] = ["get", "update", "patch"];
-export const SCALE_HANDLERS: Readonly<Record<ScaleVerb, ResourceHandler>> = { get: showScale, update: updateScale, patch: patchScale };
+export const SCALE_HANDLERS: Readonly<Record<ScaleVerb, ResourceHandler>> = { get: readScale, update: updateScale, patch: patchScale };

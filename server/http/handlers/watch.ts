@@ -1,25 +1,25 @@
 import type { Selection } from "../../pipeline/selection.js";
 import { tooOldToWatch } from "../../pipeline/watch.js";
-import { describeForFaults, followWatch, isSilentFromStart } from "../faulty.js";
-import { protobufFor } from "../protobuf.js";
+import { getFaultTarget, registerWatch, isSilentFromStart } from "../faulty.js";
+import { getProtobufEncoder } from "../protobuf.js";
 import type { ListQuery } from "../query.js";
-import type { Rendering } from "../respond.js";
-import { webSocketOf } from "../upgrade.js";
-import { bodyOutput, makeHoldable, webSocketOutput } from "../watchoutput.js";
+import type { ResponseOptions } from "../respond.js";
+import { getWebSocketConnection } from "../upgrade.js";
+import { bodyOutput, makePausable, webSocketOutput } from "../watchoutput.js";
 import { streamWatch } from "../watchstream.js";
 import type { ResourceCall } from "./call.js";
 
 /** Opens a watch, as the body of the answer or over WebSocket. Source: handlers.serveWatchHandler. */
-export async function watchCollection(call: ResourceCall, { accepted, includeObject }: Rendering, query: ListQuery, selection: Selection): Promise<void> {
+export async function watchCollection(call: ResourceCall, { accepted, includeObject }: ResponseOptions, query: ListQuery, selection: Selection): Promise<void> {
   const { kind, path, reply, request, server } = call;
   const { services, clock, streams } = server;
-  const protobuf = await protobufFor(accepted.mediaType);
+  const protobuf = await getProtobufEncoder(accepted.mediaType);
   const response = reply.raw;
   for (const [name, value] of Object.entries(reply.getHeaders())) if (value !== undefined) response.setHeader(name, value as string);
-  const connection = webSocketOf(request.raw);
+  const connection = getWebSocketConnection(request.raw);
   const direct = connection ? await webSocketOutput(response, connection, protobuf !== undefined) : bodyOutput(response);
   if (!direct) return void reply.hijack();
-  const output = makeHoldable(direct, server.counts?.watching(kind));
+  const output = makePausable(direct, server.counts?.watching(kind));
   if (isSilentFromStart(server.hit, query)) output.hold();
   const stop = streamWatch(services, clock, () => services.random(), output, {
     kind,
@@ -32,8 +32,8 @@ export async function watchCollection(call: ResourceCall, { accepted, includeObj
   });
   reply.hijack();
   streams.add(stop);
-  const about = () => describeForFaults(call);
-  const unfollow = followWatch(server, request, about, output, () => stop(tooOldToWatch(query.resourceVersion, services.store.revision)));
+  const about = () => getFaultTarget(call);
+  const unfollow = registerWatch(server, request, about, output, () => stop(tooOldToWatch(query.resourceVersion, services.store.revision)));
   output.onClose(() => {
     streams.delete(stop);
     unfollow();

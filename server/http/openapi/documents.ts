@@ -10,21 +10,21 @@ import { groupRoute, ROOT_DOCUMENTS, versionRoute } from "./nonresource.js";
 import { encode } from "./protobuf/encode.js";
 import { V2_MESSAGES } from "./protobuf/v2.js";
 import { V3_MESSAGES } from "./protobuf/v3.js";
-import { type Rendered, render, renderSeldom } from "./rendered.js";
-import { routesOf } from "./routes.js";
+import { type RenderedDocument, render, renderOnDemand } from "./rendered.js";
+import { resourceRoutes } from "./routes.js";
 import { type OpenApiScope, Schemas } from "./schemas.js";
 import { documentV2 } from "./v2.js";
 import { documentV3 } from "./v3.js";
 
 /** The OpenAPI documents of a fixed set of kinds. Each is made at its first request. */
-export interface Documents {
+export interface OpenApiDocuments {
   /** The existing document with this name, if it was made for these kinds. */
-  built(name: string, kinds: readonly Kind[]): Rendered | undefined;
-  v2(): Rendered;
+  built(name: string, kinds: readonly Kind[]): RenderedDocument | undefined;
+  v2(): RenderedDocument;
   /** Names of the v3 documents (`api/v1`, `apis/apps/v1`, `version` …), sorted. */
   readonly names: readonly string[];
   /** A v3 document by its name. */
-  v3(name: string): Rendered | undefined;
+  v3(name: string): RenderedDocument | undefined;
 }
 
 /** The kinds of one group version; `custom` when CustomResourceDefinitions define them. */
@@ -41,7 +41,7 @@ interface DocumentOptions {
   /** The descriptions; by default the file beside the bundle. */
   readonly text?: Descriptions;
   /** The documents before a change: those of unchanged kinds are reused. */
-  readonly before?: Documents | undefined;
+  readonly before?: OpenApiDocuments | undefined;
   readonly release?: Release;
 }
 
@@ -51,14 +51,14 @@ interface DocumentSources {
   readonly release: Release;
 }
 
-const nameOf = ({ group, version }: Pick<Kind, "group" | "version">): string => (group ? `apis/${group}/${version}` : `api/${version}`);
+const groupVersionPath = ({ group, version }: Pick<Kind, "group" | "version">): string => (group ? `apis/${group}/${version}` : `api/${version}`);
 
 const routesOfVersion = (gv: GroupVersion, text: Descriptions): OpenApiOperation[] =>
   gv.custom
     ? gv.kinds.flatMap((kind) => customRoutes(kind, text.parameter))
-    : [versionRoute(`/${nameOf(gv)}`), ...gv.kinds.flatMap((kind) => routesOf(kind, text.parameter))];
+    : [versionRoute(`/${groupVersionPath(gv)}`), ...gv.kinds.flatMap((kind) => resourceRoutes(kind, text.parameter))];
 
-function documentOf(
+function buildDocument(
   { text, release }: DocumentSources,
   routes: readonly OpenApiOperation[],
   place: OpenApiScope,
@@ -74,17 +74,17 @@ function documentOf(
 function versionDocument(gv: GroupVersion, sources: DocumentSources): OpenApiDocument {
   // documents of custom resources list all versions of DeleteOptions in the scheme, other documents only those of their own group version
   const place: OpenApiScope = gv.custom ? { version: 3 } : { version: 3, group: gv.group, groupVersion: gv.version };
-  return documentOf(sources, routesOfVersion(gv, sources.text), place, gv.kinds, gv.custom);
+  return buildDocument(sources, routesOfVersion(gv, sources.text), place, gv.kinds, gv.custom);
 }
 
-const customDocument = (gv: GroupVersion, sources: DocumentSources, now: Date): Rendered =>
-  renderSeldom(() => writeDocument(versionDocument(gv, sources)), now, protobufV3);
+const customDocument = (gv: GroupVersion, sources: DocumentSources, now: Date): RenderedDocument =>
+  renderOnDemand(() => writeDocument(versionDocument(gv, sources)), now, protobufV3);
 
 const protobufV3 = (document: OpenApiDocument): Buffer => encode(V3_MESSAGES, "Document", document);
 const writeDocument = (document: OpenApiDocument): string => escaped(JSON.stringify(document));
 
 /** Only v2 does not escape <, > and &. */
-export const renderV2 = (document: OpenApiDocument, now: Date): Rendered =>
+export const renderV2 = (document: OpenApiDocument, now: Date): RenderedDocument =>
   render(
     () => JSON.stringify(document),
     now,
@@ -92,43 +92,43 @@ export const renderV2 = (document: OpenApiDocument, now: Date): Rendered =>
   );
 
 /** Whether the group version has all kinds of kube-apiserver. */
-const isWhole = ({ group, version, kinds }: GroupVersion): boolean =>
+const hasAllUpstreamKinds = ({ group, version, kinds }: GroupVersion): boolean =>
   sameKinds(
     kinds,
     KINDS.filter((kind) => kind.group === group && kind.version === version),
   );
 
 /** The documents of these kinds in their current state. */
-export function documentsOf(kinds: readonly Kind[], options: DocumentOptions = {}): Documents {
+export function createOpenApiDocuments(kinds: readonly Kind[], options: DocumentOptions = {}): OpenApiDocuments {
   const { now = () => new Date(), text = descriptions(), before, release = NEWEST } = options;
   const sources = { text, release };
   const groupVersions = new Map<string, GroupVersion>();
   for (const kind of kinds) {
-    const name = nameOf(kind);
+    const name = groupVersionPath(kind);
     const others = groupVersions.get(name)?.kinds ?? [];
     groupVersions.set(name, { group: kind.group, version: kind.version, kinds: [...others, kind], custom: !kind.schema.builtIn });
   }
   const groups = new Set([...groupVersions.values()].filter((gv) => !gv.custom).map((gv) => gv.group));
   groups.delete("");
 
-  const builders = new Map<string, () => Rendered>();
+  const builders = new Map<string, () => RenderedDocument>();
   const known = (name: string): string | undefined => (options.text || release !== NEWEST ? undefined : HASHES[name]);
   const build = (name: string, document: () => OpenApiDocument, hash = known(name)): unknown =>
     builders.set(name, () => render(() => writeDocument(document()), now(), protobufV3, hash));
-  for (const [name, route] of Object.entries(ROOT_DOCUMENTS)) build(name, () => documentOf(sources, [route], { version: 3 }));
-  for (const group of groups) build(`apis/${group}`, () => documentOf(sources, [groupRoute(group)], { version: 3 }));
+  for (const [name, route] of Object.entries(ROOT_DOCUMENTS)) build(name, () => buildDocument(sources, [route], { version: 3 }));
+  for (const group of groups) build(`apis/${group}`, () => buildDocument(sources, [groupRoute(group)], { version: 3 }));
   for (const [name, gv] of groupVersions) {
     if (gv.custom) builders.set(name, () => customDocument(gv, sources, now()));
-    else build(name, () => versionDocument(gv, sources), isWhole(gv) ? known(name) : undefined);
+    else build(name, () => versionDocument(gv, sources), hasAllUpstreamKinds(gv) ? known(name) : undefined);
   }
 
   const kindsOf = (name: string): readonly Kind[] => (name === "v2" ? kinds : (groupVersions.get(name)?.kinds ?? []));
-  const rendered = new Map<string, Rendered>();
+  const rendered = new Map<string, RenderedDocument>();
   for (const name of builders.keys()) {
     const kept = before?.built(name, kindsOf(name));
     if (kept) rendered.set(name, kept);
   }
-  const once = (key: string, build: () => Rendered): Rendered => {
+  const once = (key: string, build: () => RenderedDocument): RenderedDocument => {
     const found = rendered.get(key) ?? build();
     rendered.set(key, found);
     return found;
@@ -147,7 +147,7 @@ export function documentsOf(kinds: readonly Kind[], options: DocumentOptions = {
           ...[...groups].map(groupRoute),
           ...[...groupVersions.values()].flatMap((gv) => routesOfVersion(gv, text)),
         ];
-        return renderV2(documentOf(sources, routes, { version: 2 }, kinds), now());
+        return renderV2(buildDocument(sources, routes, { version: 2 }, kinds), now());
       }),
   };
 }

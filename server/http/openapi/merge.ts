@@ -18,7 +18,7 @@ function withRefs<T>(value: T, visit: (ref: string) => string): T {
 }
 
 /** The paths with a prefix, and the definitions that they refer to. */
-function below(
+function filterByPrefix(
   spec: OpenApiDocument,
   prefix: string,
 ): { readonly paths: OpenApiSection; readonly definitions: OpenApiSection; readonly parameters: OpenApiSection } {
@@ -70,7 +70,7 @@ function add(known: OpenApiSection, added: OpenApiSection, names: ReadonlyMap<st
 
 /** `prefix`: selects the paths of the other document. Existing paths win. */
 export function mergeDocuments(own: OpenApiDocument, other: OpenApiDocument, prefix: string): OpenApiDocument {
-  const found = below(other, prefix);
+  const found = filterByPrefix(other, prefix);
   const { paths, definitions, parameters = {} } = own as { paths: OpenApiSection; definitions: OpenApiSection; parameters?: OpenApiSection };
   const names = { [DEFINITIONS]: chooseNames(definitions, found.definitions), [PARAMETERS]: chooseNames(parameters, found.parameters) };
   const visit = (ref: string): string => {

@@ -43,14 +43,14 @@ export const CODES: Readonly<Record<number, string>> = { 200: "OK", 201: "Create
 export const METHODS: readonly OpenApiMethod[] = ["get", "put", "post", "delete", "options", "head", "patch"];
 
 const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
-const byNameAndPlace = (a: Param, b: Param): number => byText(a.name, b.name) || byText(a.in, b.in);
+const byNameAndLocation = (a: Param, b: Param): number => byText(a.name, b.name) || byText(a.in, b.in);
 const keyOf = (p: Param): string => `${p.in} ${p.name}`;
 
 /**
  * The path items of routes, sorted by path; parameters that all routes of a path have move to the path. `operation` gets the route's other parameters.
  * Source: kube-openapi builder findCommonParameters.
  */
-export function pathsOf(
+export function buildPaths(
   routes: readonly OpenApiOperation[],
   operation: (route: OpenApiOperation, own: readonly Param[]) => OpenApiDocument,
   parameter: (param: Param) => OpenApiDocument,
@@ -67,9 +67,9 @@ export function pathsOf(
       const item: OpenApiDocument = {};
       for (const method of METHODS) {
         const route = of.find((r) => r.method === method);
-        if (route) item[method] = operation(route, route.params.filter((p) => !isCommon.has(keyOf(p))).sort(byNameAndPlace));
+        if (route) item[method] = operation(route, route.params.filter((p) => !isCommon.has(keyOf(p))).sort(byNameAndLocation));
       }
-      if (common.length) item.parameters = common.sort(byNameAndPlace).map(parameter);
+      if (common.length) item.parameters = common.sort(byNameAndLocation).map(parameter);
       return [path, item];
     });
   return Object.fromEntries(items);

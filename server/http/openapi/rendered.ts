@@ -4,7 +4,7 @@ import { gzip } from "node:zlib";
 import type { OpenApiDocument } from "./model.js";
 
 /** One document in all forms that are served. */
-export interface Rendered {
+export interface RenderedDocument {
   readonly json: Buffer;
   /** The same in gnostic's protobuf form; made at the first call. */
   protobuf(): Buffer;
@@ -21,7 +21,7 @@ const compress = (form: Buffer): Promise<Buffer> => promisify(gzip)(form, { leve
 const parseDocument = (json: Buffer): OpenApiDocument => JSON.parse(json.toString("utf8")) as OpenApiDocument;
 
 /** A document that is kept in memory. If its hash is known, it is made at the first read. */
-export function render(write: () => string, lastModified: Date, toProtobuf: (document: OpenApiDocument) => Buffer, known?: string): Rendered {
+export function render(write: () => string, lastModified: Date, toProtobuf: (document: OpenApiDocument) => Buffer, known?: string): RenderedDocument {
   let json: Buffer | undefined;
   const text = (): Buffer => (json ??= Buffer.from(write()));
   let protobuf: Buffer | undefined;
@@ -44,7 +44,7 @@ export function render(write: () => string, lastModified: Date, toProtobuf: (doc
 /**
  * A document that is made again when a client reads it after a while. The list of documents needs the hash of each, and there may be hundreds of custom kinds.
  */
-export function renderSeldom(write: () => string, lastModified: Date, toProtobuf: (document: OpenApiDocument) => Buffer): Rendered {
+export function renderOnDemand(write: () => string, lastModified: Date, toProtobuf: (document: OpenApiDocument) => Buffer): RenderedDocument {
   const first = Buffer.from(write());
   let held = new WeakRef(first);
   const json = (): Buffer => {

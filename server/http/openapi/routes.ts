@@ -1,6 +1,6 @@
 import { ALL_VERBS, type Kind, type Verb } from "../../../kinds/kind.js";
 import { gvkType } from "../../../kinds/schema/index.js";
-import { viewOf } from "../../pipeline/strategy.js";
+import { getSubresourceView } from "../../pipeline/strategy.js";
 import { CODES, type OpenApiMethod, type Param, type Payload, type OpenApiOperation } from "./model.js";
 import { metaParams, objectParams, type ParamText, pathParam, prettyParam } from "./options.js";
 
@@ -65,7 +65,7 @@ interface RoutePath {
 }
 
 /** All operations on a built-in kind and its subresources. Source: apiserver pkg/endpoints/installer.go registerResourceHandlers. */
-export function routesOf(kind: Kind, text: ParamText): OpenApiOperation[] {
+export function resourceRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
   const definitions = definitionsOf(kind);
   const root = kind.group ? `/apis/${kind.group}/${kind.version}` : `/api/${kind.version}`;
   const ctx: RouteContext = { kind, definitions, text, root, out: [] };
@@ -103,7 +103,7 @@ function add(
   });
 }
 
-const answers = (payload: Payload, ...codes: number[]): OpenApiOperation["responses"] =>
+const buildResponses = (payload: Payload, ...codes: number[]): OpenApiOperation["responses"] =>
   codes.map((code) => ({ code, description: CODES[code] ?? "", payload }));
 
 function collectionRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly Verb[]): void {
@@ -118,7 +118,7 @@ function collectionRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly 
       description: `list ${verbs.includes("watch") ? "or watch " : ""}objects of kind ${kind.kind}`,
       params: [pretty, ...metaParams("ListOptions", text)],
       produces: STREAM_TYPES,
-      responses: answers(list, 200),
+      responses: buildResponses(list, 200),
     });
   if (verbs.includes("create")) createRoute(ctx, target, { ref: definitions.object });
   if (verbs.includes("deletecollection"))
@@ -130,7 +130,7 @@ function collectionRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly 
       params: [pretty, ...metaParams("DeleteOptions", text), ...metaParams("ListOptions", text, ["watch", "allowWatchBookmarks"])],
       body: { payload: { ref: `${META}.DeleteOptions` }, required: false },
       produces: MEDIA_TYPES,
-      responses: answers(status, 200),
+      responses: buildResponses(status, 200),
     });
   if (verbs.includes("watch") && verbs.includes("list"))
     add(ctx, { ...target, path: `watch/${target.path}` }, "watchlist", {
@@ -140,7 +140,7 @@ function collectionRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly 
       description: `watch individual changes to a list of ${kind.kind}. deprecated: use the 'watch' parameter with a list operation instead.`,
       params: [pretty, ...metaParams("ListOptions", text)],
       produces: STREAM_TYPES,
-      responses: answers({ ref: `${META}.WatchEvent` }, 200),
+      responses: buildResponses({ ref: `${META}.WatchEvent` }, 200),
     });
 }
 
@@ -153,7 +153,7 @@ function createRoute(ctx: RouteContext, target: RoutePath, payload: Payload): vo
     params: [prettyParam(text), ...metaParams("CreateOptions", text)],
     body: { payload, required: true },
     produces: MEDIA_TYPES,
-    responses: answers(payload, 200, 201, 202),
+    responses: buildResponses(payload, 200, 201, 202),
   });
 }
 
@@ -168,7 +168,7 @@ function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string
       description: `read ${of} ${kind.kind}`,
       params: [pretty],
       produces: MEDIA_TYPES,
-      responses: answers(payload, 200),
+      responses: buildResponses(payload, 200),
     });
   if (verbs.includes("update"))
     add(ctx, target, "put", {
@@ -178,7 +178,7 @@ function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string
       params: [pretty, ...metaParams("UpdateOptions", text)],
       body: { payload, required: true },
       produces: MEDIA_TYPES,
-      responses: answers(payload, 200, 201),
+      responses: buildResponses(payload, 200, 201),
     });
   if (verbs.includes("patch"))
     add(ctx, target, "patch", {
@@ -189,7 +189,7 @@ function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string
       body: { payload: { ref: `${META}.Patch` }, required: true },
       consumes: PATCH_TYPES,
       produces: MEDIA_TYPES,
-      responses: answers(payload, 200, 201),
+      responses: buildResponses(payload, 200, 201),
     });
   if (verbs.includes("delete"))
     add(ctx, target, "delete", {
@@ -199,7 +199,7 @@ function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string
       params: [pretty, ...metaParams("DeleteOptions", text)],
       body: { payload: { ref: `${META}.DeleteOptions` }, required: false },
       produces: MEDIA_TYPES,
-      responses: answers(declaresObject(kind) ? payload : { ref: `${META}.Status` }, 200, 202),
+      responses: buildResponses(declaresObject(kind) ? payload : { ref: `${META}.Status` }, 200, 202),
     });
   if (verbs.includes("watch"))
     add(ctx, { ...target, path: `watch/${target.path}` }, "watch", {
@@ -208,7 +208,7 @@ function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string
       description: `watch changes to an object of kind ${kind.kind}. deprecated: use the 'watch' parameter with a list operation instead, filtered to a single item with the 'fieldSelector' parameter.`,
       params: [pretty, ...metaParams("ListOptions", text)],
       produces: STREAM_TYPES,
-      responses: answers({ ref: `${META}.WatchEvent` }, 200),
+      responses: buildResponses({ ref: `${META}.WatchEvent` }, 200),
     });
 }
 
@@ -224,7 +224,7 @@ function subresourceRoutes(ctx: RouteContext, within: readonly Param[], itemPath
     scope,
   });
   for (const name of [...(kind.status ? ["status"] : []), ...(kind.views ?? []).map((v) => v.name)]) {
-    const view = viewOf(kind, name);
+    const view = getSubresourceView(kind, name);
     if (view) itemRoutes(ctx, target(name, own), view.verbs, { ref: definitions.object });
   }
   if (kind.scale) {
@@ -252,7 +252,7 @@ function logRoute(ctx: RouteContext, target: RoutePath): void {
     description: `read ${target.sub} of the specified ${ctx.kind.kind}`,
     params: [prettyParam(ctx.text), ...options],
     produces: ["text/plain", ...MEDIA_TYPES],
-    responses: answers("string", 200),
+    responses: buildResponses("string", 200),
   });
 }
 
@@ -275,6 +275,6 @@ function connectRoutes(ctx: RouteContext, target: RoutePath): void {
         description: `connect ${method.toUpperCase()} requests to ${sub} of ${kind.kind}`,
         params: options,
         produces: ["*/*"],
-        responses: answers("string", 200),
+        responses: buildResponses("string", 200),
       });
 }

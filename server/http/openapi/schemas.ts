@@ -11,17 +11,17 @@ export interface SchemaText {
 
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
 const APIEXTENSIONS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1";
-const ANY: Dialects = { v2: {}, v3: {} };
+const ANY: VersionedDefinition = { v2: {}, v3: {} };
 
 /** A definition in both versions of OpenAPI. */
-interface Dialects {
+interface VersionedDefinition {
   readonly v2: OpenApiDocument;
   readonly v3: OpenApiDocument;
 }
-const same = (doc: OpenApiDocument): Dialects => ({ v2: doc, v3: doc });
+const same = (doc: OpenApiDocument): VersionedDefinition => ({ v2: doc, v3: doc });
 
 /** Definitions of types whose JSON differs from their Go struct. v2 has no oneOf: a value of two possible types is a string there. */
-const SPECIAL_DEFINITIONS: Readonly<Record<string, Dialects>> = {
+const SPECIAL_DEFINITIONS: Readonly<Record<string, VersionedDefinition>> = {
   [`${META}.Time`]: same({ type: "string", format: "date-time" }),
   [`${META}.MicroTime`]: same({ type: "string", format: "date-time" }),
   [`${META}.Duration`]: same({ type: "string" }),
@@ -53,7 +53,7 @@ const SCALARS: Readonly<Record<string, OpenApiDocument>> = {
 };
 
 /** Kinds that apimachinery registers in every group version. */
-const EVERYWHERE = new Set([`${META}.DeleteOptions`, `${META}.WatchEvent`]);
+const COMMON_KINDS = new Set([`${META}.DeleteOptions`, `${META}.WatchEvent`]);
 
 /** The document of a definition: v2 contains all groups, a v3 document one group version (undefined for documents of a whole group or of none). */
 export type OpenApiScope = { readonly version: 2 } | { readonly version: 3; readonly group?: string; readonly groupVersion?: string };
@@ -120,7 +120,7 @@ export class Schemas {
 
   /** Source: apiserver pkg/server/routes filterScopedGVKs, for the kinds that every group version has. */
   private groupVersionKinds(name: string, struct: StructFact): OpenApiDocument[] | undefined {
-    if (!EVERYWHERE.has(name)) return struct.gvk?.map(({ group, version, kind }) => ({ group, kind, version }));
+    if (!COMMON_KINDS.has(name)) return struct.gvk?.map(({ group, version, kind }) => ({ group, kind, version }));
     const kind = struct.go;
     if (this.place.version === 3 && this.place.groupVersion !== undefined) {
       const own = { group: this.place.group ?? "", kind, version: this.place.groupVersion };

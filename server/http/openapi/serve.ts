@@ -2,27 +2,27 @@ import { setImmediate } from "node:timers/promises";
 import type { FastifyReply } from "fastify";
 import { parseAccept } from "../accept.js";
 import type { NonResourceRequest } from "../nonresource.js";
-import type { Documents } from "./documents.js";
-import type { Rendered } from "./rendered.js";
+import type { OpenApiDocuments } from "./documents.js";
+import type { RenderedDocument } from "./rendered.js";
 
 interface OpenApiFormat {
   readonly subtypes: readonly string[];
   readonly contentType: string;
-  bytes(document: Rendered): Buffer;
+  bytes(document: RenderedDocument): Buffer;
 }
 
 const JSON_FORM: OpenApiFormat = { subtypes: ["json"], contentType: "application/json", bytes: (d) => d.json };
-const protobufForm = (version: "v2" | "v3"): OpenApiFormat => ({
+const protobufFormat = (version: "v2" | "v3"): OpenApiFormat => ({
   // the second spelling is no valid media type; old clients ask for it all the same
   subtypes: [`com.github.proto-openapi.spec.${version}.v1.0+protobuf`, `com.github.proto-openapi.spec.${version}@v1.0+protobuf`],
   contentType: `application/com.github.proto-openapi.spec.${version}.v1.0+protobuf`,
   bytes: (d) => d.protobuf(),
 });
-const V2_FORMS = [JSON_FORM, protobufForm("v2")];
-const V3_FORMS = [JSON_FORM, protobufForm("v3")];
+const V2_FORMS = [JSON_FORM, protobufFormat("v2")];
+const V3_FORMS = [JSON_FORM, protobufFormat("v3")];
 
 /** The first form that a clause of the Accept header fits, best clause first. Source: kube-openapi pkg/handler and pkg/handler3, which both use goautoneg. */
-function formOf(accept: string | undefined, forms: readonly OpenApiFormat[]): OpenApiFormat | undefined {
+function negotiateFormat(accept: string | undefined, forms: readonly OpenApiFormat[]): OpenApiFormat | undefined {
   const clauses = parseAccept(accept || "*/*");
   for (const { type, subtype } of clauses)
     for (const form of forms) if ((type === "application" || type === "*") && (subtype === "*" || form.subtypes.includes(subtype))) return form;
@@ -30,10 +30,10 @@ function formOf(accept: string | undefined, forms: readonly OpenApiFormat[]): Op
 }
 
 /** `/openapi/v2`: the one document that upstream compresses (kube-openapi pkg/handler, gziphandler). */
-export async function serveV2(documentOf: () => Promise<Rendered>, { request, reply }: NonResourceRequest): Promise<void> {
+export async function serveV2(documentOf: () => Promise<RenderedDocument>, { request, reply }: NonResourceRequest): Promise<void> {
   const compress = request.method !== "HEAD" && /\bgzip\b/.test(request.headers["accept-encoding"] ?? "");
   reply.header("vary", "Accept-Encoding, Accept");
-  const form = formOf(request.headers.accept, V2_FORMS);
+  const form = negotiateFormat(request.headers.accept, V2_FORMS);
   if (!form) {
     empty(reply, 406);
     return;
@@ -49,33 +49,33 @@ export async function serveV2(documentOf: () => Promise<Rendered>, { request, re
 }
 
 /** How long documents are written at a stretch, in milliseconds: there may be hundreds, and others ask too. */
-const STRETCH_MS = 20;
+const TIME_SLICE_MS = 20;
 
 /** `/openapi/v3`: where each document is, also those of other servers. Its content type is what Go's http.ServeContent makes of text that starts with a brace. */
-export async function serveIndex(documents: Documents, others: ReadonlyMap<string, string>, { reply }: NonResourceRequest): Promise<void> {
+export async function serveIndex(documents: OpenApiDocuments, others: ReadonlyMap<string, string>, { reply }: NonResourceRequest): Promise<void> {
   const paths: Record<string, { readonly serverRelativeURL: string }> = {};
   let began = performance.now();
   for (const name of others.size > 0 ? [...new Set([...documents.names, ...others.keys()])].sort() : documents.names) {
     const own = documents.v3(name);
     paths[name] = { serverRelativeURL: own ? urlOf(name, own) : (others.get(name) as string) };
-    if (performance.now() - began < STRETCH_MS) continue;
+    if (performance.now() - began < TIME_SLICE_MS) continue;
     await setImmediate();
     began = performance.now();
   }
   sendContent(reply, "text/plain; charset=utf-8", new Date(), Buffer.from(JSON.stringify({ paths })));
 }
 
-const urlOf = (name: string, document: Rendered): string => `/openapi/v3/${name}?hash=${document.hash}`;
+const urlOf = (name: string, document: RenderedDocument): string => `/openapi/v3/${name}?hash=${document.hash}`;
 
 /** `/openapi/v3/<name>`. Source: kube-openapi handler3 HandleGroupVersion behind kube-aggregator's handleGroupVersion. */
-export function serveV3(documents: Documents, name: string, { request, reply, query }: NonResourceRequest): void {
+export function serveV3(documents: OpenApiDocuments, name: string, { request, reply, query }: NonResourceRequest): void {
   const document = documents.v3(name);
   if (!document) {
     empty(reply, 404);
     return;
   }
   reply.header("vary", "Accept");
-  const form = formOf(request.headers.accept, V3_FORMS);
+  const form = negotiateFormat(request.headers.accept, V3_FORMS);
   if (!form) {
     empty(reply, 406);
     return;

@@ -1,4 +1,4 @@
-import { type OpenApiDocument, operationId, type Param, pathsOf, type OpenApiOperation } from "./model.js";
+import { type OpenApiDocument, operationId, type Param, buildPaths, type OpenApiOperation } from "./model.js";
 import type { Schemas } from "./schemas.js";
 import { infoOf } from "./v3.js";
 
@@ -90,7 +90,7 @@ function operation(route: OpenApiOperation, own: readonly Param[], schemas: Sche
 /** The Swagger 2.0 document of all routes. Source: kube-openapi pkg/builder. */
 export function documentV2(routes: readonly OpenApiOperation[], schemas: Schemas): OpenApiDocument {
   const shared = new SharedParameters();
-  const paths = pathsOf(
+  const paths = buildPaths(
     routes,
     (route, own) => operation(route, own, schemas, shared),
     (param) => shared.use(parameter(param)),

@@ -1,4 +1,4 @@
-import { type OpenApiDocument, operationId, type Param, pathsOf, type OpenApiOperation } from "./model.js";
+import { type OpenApiDocument, operationId, type Param, buildPaths, type OpenApiOperation } from "./model.js";
 import type { Schemas } from "./schemas.js";
 
 export const infoOf = ({ release }: Schemas): OpenApiDocument => ({ title: "Kubernetes", version: release.version });
@@ -38,7 +38,7 @@ function operation(route: OpenApiOperation, own: readonly Param[], schemas: Sche
 
 /** The OpenAPI 3.0 document of one group version's routes; that of custom resources has another title and no security. Source: kube-openapi pkg/builder3. */
 export function documentV3(routes: readonly OpenApiOperation[], schemas: Schemas, custom = false): OpenApiDocument {
-  const paths = pathsOf(routes, (route, own) => operation(route, own, schemas), parameter);
+  const paths = buildPaths(routes, (route, own) => operation(route, own, schemas), parameter);
   const definitions = schemas.all();
   return {
     openapi: "3.0.0",

@@ -4,7 +4,7 @@
  */
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { answerPlainly, plainNotFound } from "../plain.js";
+import { sendPlainText, plainNotFound } from "../plain.js";
 import type { NonResourceRequest } from "../nonresource.js";
 import { type CpuProfile, toPprof } from "./profile.js";
 
@@ -48,7 +48,7 @@ export function pprofHandler(recorder: ProfileRecorder = record): (call: NonReso
   let busy = false;
 
   const profile = async ({ reply, query }: NonResourceRequest): Promise<void> => {
-    if (busy) return answerPlainly(reply.header("x-go-pprof", "1"), 500, "Could not enable CPU profiling: cpu profiling already in use");
+    if (busy) return sendPlainText(reply.header("x-go-pprof", "1"), 500, "Could not enable CPU profiling: cpu profiling already in use");
     reply.header("x-content-type-options", "nosniff");
     busy = true;
     const given = query.get("seconds") ?? "";
@@ -82,9 +82,9 @@ export function pprofHandler(recorder: ProfileRecorder = record): (call: NonReso
       case "profile":
         return profile(call);
       case "symbol":
-        return answerPlainly(reply, 200, "num_symbols: 1");
+        return sendPlainText(reply, 200, "num_symbols: 1");
       default:
-        return answerPlainly(reply.header("x-go-pprof", "1"), 404, "Unknown profile");
+        return sendPlainText(reply.header("x-go-pprof", "1"), 404, "Unknown profile");
     }
   };
 }

@@ -2,17 +2,17 @@ import { parseCertificateRequest, RequestError } from "../../../kinds/certificat
 import { quote } from "../../../apimachinery/field.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import { semanticEqual } from "../../../kinds/validation/equality.js";
-import type { Deciding, RequestContext } from "../types.js";
-import { refusal } from "./refusal.js";
+import type { DecisionServices, RequestContext } from "../types.js";
+import { admissionForbidden } from "./refusal.js";
 import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
 
-const isRequest = ({ kind }: AdmissionAttributes): boolean => kind.group === "certificates.k8s.io" && kind.resource === "certificatesigningrequests";
+const isSigningRequest = ({ kind }: AdmissionAttributes): boolean => kind.group === "certificates.k8s.io" && kind.resource === "certificatesigningrequests";
 
 /** The old object of an update; undefined for other kinds and for other subresources. */
-const updateOf = (a: AdmissionAttributes, subresource: string): KubeObject | undefined => (a.subresource === subresource && isRequest(a) ? a.old : undefined);
+const getOldObject = (a: AdmissionAttributes, subresource: string): KubeObject | undefined => (a.subresource === subresource && isSigningRequest(a) ? a.old : undefined);
 
 /** Whether the user has a right on a signer, or on all signers of its domain. Source: pkg/certauthorization IsAuthorizedForSignerName. */
-function mayFor(verb: string, signer: string, { user, trusted }: RequestContext, { authorizer }: Deciding): boolean {
+function isAuthorizedForSigner(verb: string, signer: string, { user, trusted }: RequestContext, { authorizer }: DecisionServices): boolean {
   if (trusted) return true;
   const asks = { user, verb, group: "certificates.k8s.io", resource: "signers", subresource: "", namespace: "" };
   const all = `${signer.split("/")[0]}/*`;
@@ -27,10 +27,10 @@ export const certificateApproval: AdmissionPlugin = {
   name: "CertificateApproval",
   operations: ["UPDATE"],
   validate(a, ctx, services) {
-    const old = updateOf(a, "approval");
+    const old = getOldObject(a, "approval");
     if (!old) return;
     const signer: string = old.spec?.signerName ?? "";
-    if (!mayFor("approve", signer, ctx, services)) throw refusal(a, `user not permitted to approve requests with signerName ${quote(signer)}`);
+    if (!isAuthorizedForSigner("approve", signer, ctx, services)) throw admissionForbidden(a, `user not permitted to approve requests with signerName ${quote(signer)}`);
   },
 };
 
@@ -39,12 +39,12 @@ export const certificateSigning: AdmissionPlugin = {
   name: "CertificateSigning",
   operations: ["UPDATE"],
   validate(a, ctx, services) {
-    const old = updateOf(a, "status");
+    const old = getOldObject(a, "status");
     if (!old) return;
     const [was, is] = [old.status, a.object?.status];
     if ((was?.certificate ?? "") === (is?.certificate ?? "") && semanticEqual(was?.conditions, is?.conditions)) return;
     const signer: string = old.spec?.signerName ?? "";
-    if (!mayFor("sign", signer, ctx, services)) throw refusal(a, `user not permitted to sign requests with signerName ${quote(signer)}`);
+    if (!isAuthorizedForSigner("sign", signer, ctx, services)) throw admissionForbidden(a, `user not permitted to sign requests with signerName ${quote(signer)}`);
   },
 };
 
@@ -56,8 +56,8 @@ export const certificateSubjectRestriction: AdmissionPlugin = {
   name: "CertificateSubjectRestriction",
   operations: ["CREATE"],
   validate(a) {
-    if (a.subresource !== "" || !isRequest(a) || a.object?.spec?.signerName !== CLIENT_SIGNER) return;
-    if (organizations(a).includes(MASTERS)) throw refusal(a, `use of ${CLIENT_SIGNER} signer with ${MASTERS} group is not allowed`);
+    if (a.subresource !== "" || !isSigningRequest(a) || a.object?.spec?.signerName !== CLIENT_SIGNER) return;
+    if (organizations(a).includes(MASTERS)) throw admissionForbidden(a, `use of ${CLIENT_SIGNER} signer with ${MASTERS} group is not allowed`);
   },
 };
 
@@ -65,7 +65,7 @@ function organizations(a: AdmissionAttributes): readonly string[] {
   try {
     return parseCertificateRequest(a.object?.spec?.request).subject.organization;
   } catch (error) {
-    if (error instanceof RequestError) throw refusal(a, `failed to parse CSR: ${error.message}`);
+    if (error instanceof RequestError) throw admissionForbidden(a, `failed to parse CSR: ${error.message}`);
     throw error;
   }
 }

@@ -20,7 +20,7 @@ import { taintNodesByCondition } from "./taintnodesbycondition.js";
 import type { Admission, AdmissionOperation, AdmissionPlugin, AdmissionAttributes, ReinvocationContext } from "./types.js";
 
 /** The plugins before policies and webhooks. */
-const first = (settings: AdmissionSettings): readonly AdmissionPlugin[] => [
+const builtInPlugins = (settings: AdmissionSettings): readonly AdmissionPlugin[] => [
   definitionTerminating, // refuses new objects of a kind that is being deleted
   namespaceLifecycle, // refuses objects in a namespace that is missing or being deleted, before any other check
   limitRanger, // containers get the namespace's defaults, and must respect its limits
@@ -46,24 +46,24 @@ const first = (settings: AdmissionSettings): readonly AdmissionPlugin[] => [
  * All plugins in upstream's order (pkg/kubeapiserver/options AllOrderedPlugins). First the mutating parts of all run, then, after the strategy and validation,
  * the validating parts of all. `configured` are the users' policies and webhooks.
  */
-export const pluginsWith = (configured: readonly AdmissionPlugin[], settings: AdmissionSettings = {}): readonly AdmissionPlugin[] => [
-  ...first(settings),
+export const allOrderedPlugins = (configured: readonly AdmissionPlugin[], settings: AdmissionSettings = {}): readonly AdmissionPlugin[] => [
+  ...builtInPlugins(settings),
   ...configured,
   resourceQuota, // checks the namespace's quotas and updates their usage; last, when no other plugin can refuse the write
 ];
 
 /** Source: apiserver pkg/admission/attributes.go reinvocationContext. */
-class TwoRounds implements ReinvocationContext {
-  isSecond = false;
+class Reinvocation implements ReinvocationContext {
+  isReinvoke = false;
   wanted = false;
   isWritten = false;
   #kept: Map<string, unknown> | undefined;
 
-  repeat(): void {
+  setShouldReinvoke(): void {
     this.wanted = true;
   }
 
-  written(): void {
+  markMutated(): void {
     this.isWritten = true;
   }
 
@@ -75,7 +75,7 @@ class TwoRounds implements ReinvocationContext {
 }
 
 /** Gets the progress of the plugins in each step. */
-interface ChainCounts {
+interface ChainMetrics {
   /** Whether this step is measured: then `times` gets the time, in milliseconds, after each plugin. */
   begins(step: AdmissionStep, operation: string): boolean;
   /** `refused`: the plugin that refused the request; undefined when all plugins ran. */
@@ -84,14 +84,14 @@ interface ChainCounts {
 export type AdmissionStep = "admit" | "validate";
 
 /** Makes the chain for a list of plugins. */
-export function chainOf(plugins: readonly AdmissionPlugin[], counts?: ChainCounts): Admission {
+export function createAdmissionChain(plugins: readonly AdmissionPlugin[], counts?: ChainMetrics): Admission {
   // most plugins have only one of the two parts, and handle few operations
   const byOperation = (step: AdmissionStep): Readonly<Record<AdmissionOperation, readonly AdmissionPlugin[]>> => {
     const of = (operation: AdmissionOperation): AdmissionPlugin[] => plugins.filter((one) => one[step] && (one.operations?.includes(operation) ?? true));
     return { CREATE: of("CREATE"), UPDATE: of("UPDATE"), DELETE: of("DELETE"), CONNECT: of("CONNECT") };
   };
   const lists = { admit: byOperation("admit"), validate: byOperation("validate") };
-  const asking = plugins.filter((plugin) => plugin.asks);
+  const asking = plugins.filter((plugin) => plugin.hasWebhooks);
   const inTurn = (step: AdmissionStep, { operation }: AdmissionAttributes, run: (plugin: AdmissionPlugin) => void): void => {
     const list = lists[step][operation];
     const times = counts?.begins(step, operation) ? [performance.now()] : undefined;
@@ -109,12 +109,12 @@ export function chainOf(plugins: readonly AdmissionPlugin[], counts?: ChainCount
     counts?.ended(step, operation, list, undefined, times);
   };
   return {
-    asks: () => asking.some((plugin) => plugin.asks?.()),
+    hasWebhooks: () => asking.some((plugin) => plugin.hasWebhooks?.()),
     admit: (attributes, ctx, services) => {
-      const rounds = new TwoRounds();
+      const rounds = new Reinvocation();
       const admit = (plugin: AdmissionPlugin): void => plugin.admit?.(attributes, ctx, services, rounds);
       inTurn("admit", attributes, admit);
-      rounds.isSecond = true;
+      rounds.isReinvoke = true;
       if (rounds.wanted) inTurn("admit", attributes, admit);
       return rounds.isWritten;
     },

@@ -1,6 +1,6 @@
 import { compareQuantity } from "../../../apimachinery/quantity.js";
-import { peek, STORAGE_CLASSES } from "./lookup.js";
-import { refusal } from "./refusal.js";
+import { lookupObject, STORAGE_CLASSES } from "./lookup.js";
+import { admissionForbidden } from "./refusal.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** Source: plugin/pkg/admission/storage/persistentvolume/resize. */
@@ -13,10 +13,10 @@ export const claimResize: AdmissionPlugin = {
     const now = object.spec?.resources?.requests?.storage;
     const was = old.spec?.resources?.requests?.storage;
     if (now === undefined || was === undefined || compareQuantity(now, was) <= 0) return;
-    if (old.status?.phase !== "Bound") throw refusal(a, "Only bound persistent volume claims can be expanded");
+    if (old.status?.phase !== "Bound") throw admissionForbidden(a, "Only bound persistent volume claims can be expanded");
     const className = object.metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] ?? object.spec.storageClassName ?? "";
-    const found = className ? peek(services, STORAGE_CLASSES, className) : undefined;
+    const found = className ? lookupObject(services, STORAGE_CLASSES, className) : undefined;
     if (!found?.allowVolumeExpansion)
-      throw refusal(a, "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize");
+      throw admissionForbidden(a, "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize");
   },
 };

@@ -6,7 +6,7 @@ import { type BuiltInSchema, builtIn } from "../../../kinds/schema/schema.js";
 import { apiVersionText } from "../../codec/body.js";
 import { readDocument, createNotRegisteredError } from "../../codec/document.js";
 import { DecodeError } from "../../codec/errors.js";
-import { type AdmissionSettings, type AdmissionSwitches, isOn } from "./switches.js";
+import { type AdmissionSettings, type AdmissionPluginFlags, isPluginEnabled } from "./switches.js";
 
 interface ConfigurationFormat {
   readonly kind: string;
@@ -42,11 +42,11 @@ const CONFIGURABLE = [
  * Adds the file's settings to the switches. `read` returns the text of another file that it names. Throws errors with upstream's text, or for settings that
  * mockube does not support.
  */
-export async function readConfiguration(text: string, switches: AdmissionSwitches, read: (path: string) => Promise<string>): Promise<AdmissionSettings> {
+export async function readConfiguration(text: string, switches: AdmissionPluginFlags, read: (path: string) => Promise<string>): Promise<AdmissionSettings> {
   const { plugins } = await decode<AdmissionConfiguration>(text, CONFIGURATION, "failed to read plugin config");
   // the first entry with the plugin's name counts
   const settingsOf = async (name: string): Promise<string> => {
-    const { configuration, path } = (isOn(name, switches) && plugins?.find((plugin) => plugin.name === name)) || {};
+    const { configuration, path } = (isPluginEnabled(name, switches) && plugins?.find((plugin) => plugin.name === name)) || {};
     if (configuration !== undefined && configuration !== null) return exactText(configuration);
     return path ? read(path) : "";
   };

@@ -1,6 +1,6 @@
 import { isDefaultIngressClass } from "../../../kinds/networking/ingressclass/index.js";
 import { newestClass } from "./defaultstorageclass.js";
-import { INGRESS_CLASSES, peekAll } from "./lookup.js";
+import { INGRESS_CLASSES, lookupObjects } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** Source: plugin/pkg/admission/network/defaultingressclass. */
@@ -11,7 +11,7 @@ export const defaultIngressClass: AdmissionPlugin = {
     if (!object || kind.group !== "networking.k8s.io" || kind.resource !== "ingresses" || subresource !== "") return;
     if ((object.spec?.ingressClassName ?? undefined) !== undefined) return;
     if (object.metadata.annotations?.["kubernetes.io/ingress.class"] !== undefined) return;
-    const found = newestClass(peekAll(services, INGRESS_CLASSES).filter(isDefaultIngressClass));
+    const found = newestClass(lookupObjects(services, INGRESS_CLASSES).filter(isDefaultIngressClass));
     if (!found) return;
     object.spec ??= {};
     object.spec.ingressClassName = found.metadata.name;

@@ -1,5 +1,5 @@
 import type { KubeObject } from "../../../kinds/object.js";
-import { peekAll, STORAGE_CLASSES } from "./lookup.js";
+import { lookupObjects, STORAGE_CLASSES } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 const IS_DEFAULT = ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
@@ -22,7 +22,7 @@ export const defaultStorageClass: AdmissionPlugin = {
     if (!object || kind.group !== "" || kind.resource !== "persistentvolumeclaims" || subresource !== "") return;
     if (object.spec.storageClassName !== undefined && object.spec.storageClassName !== null) return;
     if (object.metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] !== undefined) return;
-    const found = defaultClass(peekAll(services, STORAGE_CLASSES));
+    const found = defaultClass(lookupObjects(services, STORAGE_CLASSES));
     if (found) object.spec.storageClassName = found.metadata.name;
   },
 };

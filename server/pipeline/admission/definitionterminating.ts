@@ -1,7 +1,7 @@
 import { isConditionTrue } from "../../../kinds/apiextensions/definition/conditions.js";
 import { forbidden } from "../../errors.js";
 import { resourceName } from "../objects.js";
-import { DEFINITIONS, peek } from "./lookup.js";
+import { DEFINITIONS, lookupObject } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** Upstream wraps this around the chain of custom resources. Source: apiextensions-apiserver customresource_handler.go forbidCreateAdmission. */
@@ -10,7 +10,7 @@ export const definitionTerminating: AdmissionPlugin = {
   operations: ["CREATE"],
   admit({ kind, name }, _ctx, services) {
     if (kind.schema.builtIn) return;
-    const definition = peek(services, DEFINITIONS, `${kind.resource}.${kind.group}`);
+    const definition = lookupObject(services, DEFINITIONS, `${kind.resource}.${kind.group}`);
     if (definition && isConditionTrue(definition, "Terminating"))
       throw forbidden(resourceName(kind), name, "create not allowed while custom resource definition is terminating");
   },

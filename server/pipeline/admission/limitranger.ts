@@ -3,9 +3,9 @@ import type { KubeObject } from "../../../kinds/object.js";
 import { canonicalQuantity, compareQuantity, isZeroQuantity, quantityMilliValue, quantityValue } from "../../../apimachinery/quantity.js";
 import { amountOf, type SomeList, sortedAmounts } from "../../../kinds/resourcelist.js";
 import type { Container, LimitRangeItem, PodSpec } from "../../../kinds/schema/api/core.v1.js";
-import type { Deciding } from "../types.js";
-import { LIMIT_RANGES, peekAll } from "./lookup.js";
-import { refusal } from "./refusal.js";
+import type { DecisionServices } from "../types.js";
+import { LIMIT_RANGES, lookupObjects } from "./lookup.js";
+import { admissionForbidden } from "./refusal.js";
 import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";
@@ -18,16 +18,16 @@ export const limitRanger: AdmissionPlugin = {
   operations: ["CREATE", "UPDATE"],
   admit(a, _ctx, services) {
     if (!a.object || !applies(a) || a.kind.resource !== "pods") return;
-    for (const range of rangesOf(a, services)) setDefaults(a.object, itemsOf(range));
+    for (const range of listLimitRanges(a, services)) setDefaults(a.object, itemsOf(range));
   },
   validate(a, _ctx, services) {
     if (!a.object || !applies(a)) return;
-    const rule = a.kind.resource === "pods" ? judgePod : judgeClaim;
-    for (const range of rangesOf(a, services)) {
+    const rule = a.kind.resource === "pods" ? validatePodLimits : validateClaimLimits;
+    for (const range of listLimitRanges(a, services)) {
       const findings = [...new Set(itemsOf(range).flatMap((item) => rule(item, a.object as KubeObject)))];
       if (findings.length === 0) continue;
       const text = findings.length === 1 ? (findings[0] as string) : `[${findings.join(", ")}]`;
-      throw refusal(a, text);
+      throw admissionForbidden(a, text);
     }
   },
 };
@@ -39,7 +39,7 @@ function applies({ kind, operation, subresource, old }: AdmissionAttributes): bo
   return kind.resource === "pods" && (operation === "CREATE" ? subresource === "" : subresource === "resize");
 }
 
-const rangesOf = (a: AdmissionAttributes, services: Deciding): KubeObject[] => peekAll(services, LIMIT_RANGES, a.namespace);
+const listLimitRanges = (a: AdmissionAttributes, services: DecisionServices): KubeObject[] => lookupObjects(services, LIMIT_RANGES, a.namespace);
 const itemsOf = (range: KubeObject): LimitRangeItem[] => range.spec?.limits ?? [];
 
 /** What containers leave out they get, and the pod says so in an annotation. */
@@ -66,22 +66,22 @@ function setDefaults(pod: KubeObject, items: readonly LimitRangeItem[]): void {
   if (notes.length > 0) pod.metadata.annotations = { ...pod.metadata.annotations, [ANNOTATION]: `LimitRanger plugin set: ${notes.join("; ")}` };
 }
 
-function judgePod(item: LimitRangeItem, pod: KubeObject): string[] {
+function validatePodLimits(item: LimitRangeItem, pod: KubeObject): string[] {
   const spec: PodSpec = pod.spec;
   if (item.type === "Container")
-    return [...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap((c) => judge(item, c.resources?.requests, c.resources?.limits));
+    return [...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap((c) => checkLimits(item, c.resources?.requests, c.resources?.limits));
   if (item.type !== "Pod") return [];
-  return judge(item, totalOf(spec, "requests"), totalOf(spec, "limits"));
+  return checkLimits(item, sumPodResources(spec, "requests"), sumPodResources(spec, "limits"));
 }
 
 /** Overhead does not count here, and of what a pod asks for itself only cpu and memory go before its containers'. Source: podRequests, podLimits. */
-function totalOf(spec: PodSpec, field: "requests" | "limits"): SomeList {
+function sumPodResources(spec: PodSpec, field: "requests" | "limits"): SomeList {
   const own = Object.entries(spec.resources?.[field] ?? {}).filter(([name]) => name === "cpu" || name === "memory");
   return { ...aggregateContainers(spec, field), ...Object.fromEntries(own) };
 }
 
 /** Claims are judged by what they request alone. */
-function judgeClaim(item: LimitRangeItem, claim: KubeObject): string[] {
+function validateClaimLimits(item: LimitRangeItem, claim: KubeObject): string[] {
   if (item.type !== "PersistentVolumeClaim") return [];
   const requests: SomeList = claim.spec?.resources?.requests;
   return [
@@ -90,13 +90,13 @@ function judgeClaim(item: LimitRangeItem, claim: KubeObject): string[] {
   ];
 }
 
-function judge(item: LimitRangeItem, requests: SomeList, limits: SomeList): string[] {
+function checkLimits(item: LimitRangeItem, requests: SomeList, limits: SomeList): string[] {
   const each = (list: SomeList, rule: typeof belowMin): string[] =>
-    sortedAmounts(list).flatMap(([name, bound]) => rule(item.type, name, bound, canonicalOf(requests, name), canonicalOf(limits, name)));
+    sortedAmounts(list).flatMap(([name, bound]) => rule(item.type, name, bound, canonicalAmount(requests, name), canonicalAmount(limits, name)));
   return [...each(item.min, belowMin), ...each(item.max, aboveMax), ...each(item.maxLimitRequestRatio, aboveRatio)];
 }
 
-function canonicalOf(list: SomeList, name: string): string | undefined {
+function canonicalAmount(list: SomeList, name: string): string | undefined {
   const amount = amountOf(list, name);
   return amount === undefined ? undefined : canonicalQuantity(amount);
 }

@@ -1,6 +1,6 @@
 import { storageKey, storagePrefix } from "../../../kinds/kind.js";
 import type { KubeObject } from "../../../kinds/object.js";
-import { objectOf } from "../objects.js";
+import { decodeEntry } from "../objects.js";
 import type { ReadServices } from "../types.js";
 
 /** A resource, in the version that plugins know. */
@@ -28,15 +28,15 @@ export const PRIORITY_CLASSES: LookupResource = { group: "scheduling.k8s.io", ve
 export const STORAGE_CLASSES: LookupResource = { group: "storage.k8s.io", version: "v1", resource: "storageclasses" };
 
 /** Another object, as a plugin sees it: shared, never written into. Undefined when it is not there (or its kind is not served). */
-export function peek(services: ReadServices, { group, version, resource }: LookupResource, name: string, namespace = ""): KubeObject | undefined {
+export function lookupObject(services: ReadServices, { group, version, resource }: LookupResource, name: string, namespace = ""): KubeObject | undefined {
   const kind = services.kinds.find(group, version, resource);
   const entry = kind && services.store.get(storageKey(kind, namespace, name));
-  return entry && objectOf(entry, kind);
+  return entry && decodeEntry(entry, kind);
 }
 
 /** All objects of a resource, in key order; of one namespace if given. */
-export function peekAll(services: ReadServices, { group, version, resource }: LookupResource, namespace = ""): KubeObject[] {
+export function lookupObjects(services: ReadServices, { group, version, resource }: LookupResource, namespace = ""): KubeObject[] {
   const kind = services.kinds.find(group, version, resource);
   if (!kind) return [];
-  return services.store.list(storagePrefix(kind) + (namespace ? `${namespace}/` : "")).entries.map((entry) => objectOf(entry, kind));
+  return services.store.list(storagePrefix(kind) + (namespace ? `${namespace}/` : "")).entries.map((entry) => decodeEntry(entry, kind));
 }

@@ -1,7 +1,7 @@
 import { forbidden, notFound } from "../../errors.js";
 import { resourceName } from "../objects.js";
-import { NAMESPACES, peek } from "./lookup.js";
-import { refusal } from "./refusal.js";
+import { NAMESPACES, lookupObject } from "./lookup.js";
+import { admissionForbidden } from "./refusal.js";
 import type { AdmissionPlugin } from "./types.js";
 
 const IMMORTAL = new Set(["default", "kube-system", "kube-public"]);
@@ -15,11 +15,11 @@ export const namespaceLifecycle: AdmissionPlugin = {
     // validation wants a namespace where there is none
     if (!a.namespace || !a.kind.namespaced || a.operation === "DELETE") return;
     if (a.kind.group === "authorization.k8s.io" && a.kind.kind === "LocalSubjectAccessReview") return;
-    const namespace = peek(services, NAMESPACES, a.namespace);
+    const namespace = lookupObject(services, NAMESPACES, a.namespace);
     if (!namespace) throw notFound({ group: "", resource: "namespaces" }, a.namespace);
     if (a.operation !== "CREATE" || namespace.status?.phase !== "Terminating") return;
     const message = `unable to create new content in namespace ${a.namespace} because it is being terminated`;
     const cause = { reason: "NamespaceTerminating", message: `namespace ${a.namespace} is being terminated`, field: "metadata.namespace" };
-    throw refusal(a, message, [cause]);
+    throw admissionForbidden(a, message, [cause]);
   },
 };

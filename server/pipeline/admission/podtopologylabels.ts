@@ -1,13 +1,13 @@
-import type { Deciding } from "../types.js";
+import type { DecisionServices } from "../types.js";
 import { REGION, ZONE } from "../../../kinds/core/node/labels.js";
-import { NODES, peek } from "./lookup.js";
+import { NODES, lookupObject } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 const COPIED = [ZONE, REGION];
 
 /** The labels of a node that its pods carry. */
-function topologyLabels(services: Deciding, node: string): Record<string, string> {
-  const labels = peek(services, NODES, node)?.metadata.labels ?? {};
+function topologyLabels(services: DecisionServices, node: string): Record<string, string> {
+  const labels = lookupObject(services, NODES, node)?.metadata.labels ?? {};
   return Object.fromEntries(COPIED.filter((key) => labels[key] !== undefined).map((key) => [key, labels[key] as string]));
 }
 

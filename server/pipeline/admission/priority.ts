@@ -1,12 +1,12 @@
 import type { KubeObject } from "../../../kinds/object.js";
-import { peek, peekAll, PRIORITY_CLASSES } from "./lookup.js";
-import type { Deciding } from "../types.js";
-import { refusal } from "./refusal.js";
+import { lookupObject, lookupObjects, PRIORITY_CLASSES } from "./lookup.js";
+import type { DecisionServices } from "../types.js";
+import { admissionForbidden } from "./refusal.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** The class of pods that name none: the lowest of those that say so. */
-const defaultClass = (services: Deciding): KubeObject | undefined =>
-  peekAll(services, PRIORITY_CLASSES)
+const defaultClass = (services: DecisionServices): KubeObject | undefined =>
+  lookupObjects(services, PRIORITY_CLASSES)
     .filter((c) => c.globalDefault)
     .sort((a, b) => (a.value ?? 0) - (b.value ?? 0))[0];
 
@@ -18,7 +18,7 @@ export const priority: AdmissionPlugin = {
     if (!object?.globalDefault || subresource !== "" || kind.group !== "scheduling.k8s.io" || kind.resource !== "priorityclasses") return;
     const other = defaultClass(services)?.metadata.name;
     if (other !== undefined && (operation === "CREATE" || other !== object.metadata.name))
-      throw refusal(a, `PriorityClass ${other} is already marked as default. Only one default can exist`);
+      throw admissionForbidden(a, `PriorityClass ${other} is already marked as default. Only one default can exist`);
   },
   admit(a, _ctx, services) {
     const { operation, kind, subresource, object, old } = a;
@@ -33,8 +33,8 @@ export const priority: AdmissionPlugin = {
     let value = 0;
     let policy = "PreemptLowerPriority";
     if (spec.priorityClassName) {
-      const found = peek(services, PRIORITY_CLASSES, spec.priorityClassName);
-      if (!found) throw refusal(a, `no PriorityClass with name ${spec.priorityClassName} was found`);
+      const found = lookupObject(services, PRIORITY_CLASSES, spec.priorityClassName);
+      if (!found) throw admissionForbidden(a, `no PriorityClass with name ${spec.priorityClassName} was found`);
       value = found.value ?? 0;
       policy = found.preemptionPolicy ?? policy;
     } else {
@@ -46,13 +46,13 @@ export const priority: AdmissionPlugin = {
       }
     }
     if (spec.priority !== undefined && spec.priority !== null && spec.priority !== value)
-      throw refusal(
+      throw admissionForbidden(
         a,
         `the integer value of priority (${spec.priority}) must not be provided in pod spec; priority admission controller computed ${value} from the given PriorityClass name`,
       );
     spec.priority = value;
     if (spec.preemptionPolicy && spec.preemptionPolicy !== policy)
-      throw refusal(
+      throw admissionForbidden(
         a,
         `the string value of PreemptionPolicy (${spec.preemptionPolicy}) must not be provided in pod spec; priority admission controller computed ${policy} from the given PriorityClass name`,
       );

@@ -1,15 +1,15 @@
 import { chargeQuotas, evaluatorOf, type QuotaFacts } from "../../../kinds/core/resourcequota/usage/index.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import { equalLists } from "../../../kinds/resourcelist.js";
-import { storedForm } from "../objects.js";
-import { modifyAlong } from "../put.js";
-import type { Deciding, RequestContext } from "../types.js";
-import { DEVICE_CLASSES, peek, peekAll, PODS, RESOURCE_CLAIMS, RESOURCE_QUOTAS } from "./lookup.js";
-import { refusal } from "./refusal.js";
+import { toStorageVersion } from "../objects.js";
+import { modifyInTransaction } from "../put.js";
+import type { DecisionServices, RequestContext } from "../types.js";
+import { DEVICE_CLASSES, lookupObject, lookupObjects, PODS, RESOURCE_CLAIMS, RESOURCE_QUOTAS } from "./lookup.js";
+import { admissionForbidden } from "./refusal.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** What a quota is charged with is written by the server itself. */
-const SELF: RequestContext = {
+const SERVER_CONTEXT: RequestContext = {
   user: { name: "system:apiserver", groups: ["system:authenticated", "system:masters"] },
   userAgent: "kube-apiserver",
   fieldManager: "",
@@ -29,29 +29,29 @@ export const resourceQuota: AdmissionPlugin = {
   validate(a, ctx, services) {
     const { kind, operation, object, old, subresource } = a;
     if (!object || !kind.namespaced) return;
-    const quotas = peekAll(services, RESOURCE_QUOTAS, a.namespace);
+    const quotas = lookupObjects(services, RESOURCE_QUOTAS, a.namespace);
     const evaluator = quotas.length > 0 ? evaluatorOf(kind.group, kind.resource) : undefined;
     if (!evaluator) return;
     // custom objects are only counted
-    const stored = (one: KubeObject): KubeObject => (kind.schema.builtIn ? storedForm(kind, one, services) : one);
+    const stored = (one: KubeObject): KubeObject => (kind.schema.builtIn ? toStorageVersion(kind, one, services) : one);
     const request = { operation: operation as "CREATE" | "UPDATE", subresource, object: stored(object), old: old && stored(old) };
-    const charges = chargeQuotas(evaluator, quotas, request, factsOf(services));
-    if ("refused" in charges) throw refusal(a, charges.refused);
+    const charges = chargeQuotas(evaluator, quotas, request, createQuotaFacts(services));
+    if ("refused" in charges) throw admissionForbidden(a, charges.refused);
     if (ctx.dryRun) return;
     for (const { quota, used } of charges) {
       if (equalLists(quota.status?.used, used)) continue;
       const { name = "", namespace = "" } = quota.metadata;
       const target = { kind: quotaKind(services), namespace, name, subresource: "status" };
-      modifyAlong(services, SELF, target, (current) => ({ ...current, status: { ...current.status, used: { ...used } } }));
+      modifyInTransaction(services, SERVER_CONTEXT, target, (current) => ({ ...current, status: { ...current.status, used: { ...used } } }));
     }
   },
 };
 
-const quotaKind = (services: Deciding) => services.kinds.find("", "v1", "resourcequotas") as NonNullable<ReturnType<Deciding["kinds"]["find"]>>;
+const quotaKind = (services: DecisionServices) => services.kinds.find("", "v1", "resourcequotas") as NonNullable<ReturnType<DecisionServices["kinds"]["find"]>>;
 
-const factsOf = (services: Deciding): QuotaFacts => ({
+const createQuotaFacts = (services: DecisionServices): QuotaFacts => ({
   now: services.now(),
-  deviceClasses: () => peekAll(services, DEVICE_CLASSES),
-  pod: (namespace, name) => peek(services, PODS, name, namespace),
-  resourceClaims: (namespace) => peekAll(services, RESOURCE_CLAIMS, namespace),
+  deviceClasses: () => lookupObjects(services, DEVICE_CLASSES),
+  pod: (namespace, name) => lookupObject(services, PODS, name, namespace),
+  resourceClaims: (namespace) => lookupObjects(services, RESOURCE_CLAIMS, namespace),
 });

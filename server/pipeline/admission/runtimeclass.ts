@@ -3,9 +3,9 @@ import type { KubeObject } from "../../../kinds/object.js";
 import { equalLists } from "../../../kinds/resourcelist.js";
 import type { Toleration } from "../../../kinds/schema/api/core.v1.js";
 import { semanticEqual } from "../../../kinds/validation/equality.js";
-import type { Deciding } from "../types.js";
-import { peek, RUNTIME_CLASSES } from "./lookup.js";
-import { refusal } from "./refusal.js";
+import type { DecisionServices } from "../types.js";
+import { lookupObject, RUNTIME_CLASSES } from "./lookup.js";
+import { admissionForbidden } from "./refusal.js";
 import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
 
 /** What a pod's runtime costs, and where it runs, comes from its class. Source: plugin/pkg/admission/runtimeclass. */
@@ -15,16 +15,16 @@ export const runtimeClass: AdmissionPlugin = {
   admit(a, _ctx, services) {
     const spec = podSpec(a);
     if (typeof spec?.runtimeClassName !== "string") return;
-    const { overhead, scheduling } = classOf(a, services, spec.runtimeClassName);
+    const { overhead, scheduling } = getRuntimeClass(a, services, spec.runtimeClassName);
     if (overhead) {
-      if (Object.keys(spec.overhead ?? {}).length && !equalLists(spec.overhead, overhead.podFixed)) throw refusal(a, MISMATCH);
+      if (Object.keys(spec.overhead ?? {}).length && !equalLists(spec.overhead, overhead.podFixed)) throw admissionForbidden(a, MISMATCH);
       spec.overhead = overhead.podFixed && { ...overhead.podFixed };
     }
     if (!scheduling) return;
     for (const [key, value] of Object.entries<string>(scheduling.nodeSelector ?? {})) {
       const own = spec.nodeSelector?.[key];
       if (own !== undefined && own !== value)
-        throw refusal(a, `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${own}`);
+        throw admissionForbidden(a, `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${own}`);
       spec.nodeSelector = { ...spec.nodeSelector, [key]: value };
     }
     const tolerations = mergeTolerations(spec.tolerations ?? [], scheduling.tolerations ?? []);
@@ -33,9 +33,9 @@ export const runtimeClass: AdmissionPlugin = {
   validate(a, _ctx, services) {
     const spec = podSpec(a);
     if (!spec) return;
-    const overhead = typeof spec.runtimeClassName === "string" ? classOf(a, services, spec.runtimeClassName).overhead : undefined;
-    if (overhead && !equalLists(spec.overhead, overhead.podFixed)) throw refusal(a, MISMATCH);
-    if (!overhead && spec.overhead) throw refusal(a, "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead");
+    const overhead = typeof spec.runtimeClassName === "string" ? getRuntimeClass(a, services, spec.runtimeClassName).overhead : undefined;
+    if (overhead && !equalLists(spec.overhead, overhead.podFixed)) throw admissionForbidden(a, MISMATCH);
+    if (!overhead && spec.overhead) throw admissionForbidden(a, "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead");
   },
 };
 
@@ -44,9 +44,9 @@ const MISMATCH = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defi
 const podSpec = ({ kind, subresource, object }: AdmissionAttributes): KubeObject["spec"] =>
   kind.group === "" && kind.resource === "pods" && subresource === "" ? object?.spec : undefined;
 
-function classOf(a: AdmissionAttributes, services: Deciding, name: string): KubeObject {
-  const found = peek(services, RUNTIME_CLASSES, name);
-  if (!found) throw refusal(a, `pod rejected: RuntimeClass ${quote(name)} not found`);
+function getRuntimeClass(a: AdmissionAttributes, services: DecisionServices, name: string): KubeObject {
+  const found = lookupObject(services, RUNTIME_CLASSES, name);
+  if (!found) throw admissionForbidden(a, `pod rejected: RuntimeClass ${quote(name)} not found`);
   return found;
 }
 

@@ -7,8 +7,8 @@ import { type AccessCheck, CelAuthorizer, ResourceCheck } from "../../../cel/lib
 import { RawText } from "../../../apimachinery/exact.js";
 import type { Kind } from "../../../kinds/kind.js";
 import type { KubeObject } from "../../../kinds/object.js";
-import type { Deciding, RequestContext } from "../types.js";
-import { questionOf, type VersionedAttributes } from "./webhooks/call.js";
+import type { DecisionServices, RequestContext } from "../types.js";
+import { createAdmissionRequest, type VersionedAttributes } from "./webhooks/call.js";
 import type { WebhookRequest } from "./webhooks/matching.js";
 
 /** managedFields are the largest part of many objects, and nearly always need no conversion. */
@@ -28,7 +28,7 @@ export class RequestValues {
   constructor(
     private readonly asked: WebhookRequest,
     private readonly ctx: RequestContext,
-    private readonly services: Deciding,
+    private readonly services: DecisionServices,
     readonly shown: VersionedAttributes,
   ) {}
 
@@ -47,7 +47,7 @@ export class RequestValues {
     const known = this.#requests?.get(form);
     if (known !== undefined) return known;
     // the objects are variables of their own
-    const question = questionOf(this.asked, this.ctx, form, { ...this.shown, object: undefined, old: undefined });
+    const question = createAdmissionRequest(this.asked, this.ctx, form, { ...this.shown, object: undefined, old: undefined });
     const made = celValue(JSON.parse(`{"uid":"",${questionText(question)}}`));
     this.#requests ??= new Map();
     this.#requests.set(form, made);
@@ -70,19 +70,19 @@ export class RequestValues {
 class RequestScope {
   variables: CelValue = null;
   constructor(
-    private readonly told: RequestValues,
+    private readonly requestValues: RequestValues,
     private readonly form: Kind,
     private readonly findNamespace: () => KubeObject | undefined,
     private readonly param: KubeObject | undefined,
   ) {}
   get object(): CelValue {
-    return this.told.object;
+    return this.requestValues.object;
   }
   get oldObject(): CelValue {
-    return this.told.old;
+    return this.requestValues.old;
   }
   get request(): CelValue {
-    return this.told.request(this.form);
+    return this.requestValues.request(this.form);
   }
   get namespaceObject(): CelValue {
     const namespace = this.findNamespace();
@@ -95,15 +95,15 @@ class RequestScope {
     return celValue(this.param ?? null);
   }
   get authorizer(): CelValue {
-    return this.told.authorizer;
+    return this.requestValues.authorizer;
   }
   get "authorizer.requestResource"(): CelValue {
-    return this.told.requestResource;
+    return this.requestValues.requestResource;
   }
 }
 
 /** The variables of match conditions, which cannot use the namespace. */
-export const earlyScopeOf = (told: RequestValues, kind: Kind, param?: KubeObject): ExpressionScope => scopeOf(told, kind, () => undefined, param);
+export const createMatchConditionScope = (requestValues: RequestValues, kind: Kind, param?: KubeObject): ExpressionScope => createExpressionScope(requestValues, kind, () => undefined, param);
 
-export const scopeOf = (told: RequestValues, form: Kind, findNamespace: () => KubeObject | undefined, param?: KubeObject): ExpressionScope =>
-  new RequestScope(told, form, findNamespace, param) as unknown as ExpressionScope;
+export const createExpressionScope = (requestValues: RequestValues, form: Kind, findNamespace: () => KubeObject | undefined, param?: KubeObject): ExpressionScope =>
+  new RequestScope(requestValues, form, findNamespace, param) as unknown as ExpressionScope;

@@ -2,9 +2,9 @@ import { quote } from "../../../apimachinery/field.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import type { Container, PodSpec, Volume } from "../../../kinds/schema/api/core.v1.js";
 import { generateName } from "../names.js";
-import type { Deciding } from "../types.js";
-import { peek, SERVICE_ACCOUNTS } from "./lookup.js";
-import { refusal } from "./refusal.js";
+import type { DecisionServices } from "../types.js";
+import { lookupObject, SERVICE_ACCOUNTS } from "./lookup.js";
+import { admissionForbidden } from "./refusal.js";
 import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
 
 const TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -23,7 +23,7 @@ export const serviceAccount: AdmissionPlugin = {
     if (object.metadata.annotations?.[MIRROR] !== undefined) return validateMirror(a, spec);
     spec.serviceAccountName ||= "default";
     spec.serviceAccount = spec.serviceAccountName;
-    const account = accountOf(a, services, spec.serviceAccountName);
+    const account = getServiceAccount(a, services, spec.serviceAccountName);
     if (spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true) mountToken(spec, services);
     if (!spec.imagePullSecrets?.length && account.imagePullSecrets?.length)
       spec.imagePullSecrets = account.imagePullSecrets.map((s: { name?: string }) => ({ name: s.name }));
@@ -32,7 +32,7 @@ export const serviceAccount: AdmissionPlugin = {
     const { object } = a;
     if (!object || a.operation !== "CREATE" || !isPod(a) || object.metadata.annotations?.[MIRROR] !== undefined) return;
     const spec = object.spec as PodSpec;
-    const account = accountOf(a, services, spec.serviceAccountName ?? "");
+    const account = getServiceAccount(a, services, spec.serviceAccountName ?? "");
     if (account.metadata.annotations?.["kubernetes.io/enforce-mountable-secrets"] === "true") limitSecrets(a, spec, account);
   },
 };
@@ -40,20 +40,20 @@ export const serviceAccount: AdmissionPlugin = {
 const isPod = (a: AdmissionAttributes): boolean => a.kind.group === "" && a.kind.resource === "pods" && a.subresource === "";
 
 function validateMirror(a: AdmissionAttributes, spec: PodSpec): void {
-  if (spec.serviceAccountName) throw refusal(a, "a mirror pod may not reference service accounts");
-  if (spec.volumes?.some((v) => v.secret)) throw refusal(a, "a mirror pod may not reference secrets");
+  if (spec.serviceAccountName) throw admissionForbidden(a, "a mirror pod may not reference service accounts");
+  if (spec.volumes?.some((v) => v.secret)) throw admissionForbidden(a, "a mirror pod may not reference secrets");
   if (spec.volumes?.some((v) => v.projected?.sources?.some((s) => s.serviceAccountToken)))
-    throw refusal(a, "a mirror pod may not use ServiceAccountToken volume projections");
+    throw admissionForbidden(a, "a mirror pod may not use ServiceAccountToken volume projections");
 }
 
-function accountOf(a: AdmissionAttributes, services: Deciding, name: string): KubeObject {
-  const account = peek(services, SERVICE_ACCOUNTS, name, a.namespace);
+function getServiceAccount(a: AdmissionAttributes, services: DecisionServices, name: string): KubeObject {
+  const account = lookupObject(services, SERVICE_ACCOUNTS, name, a.namespace);
   if (account) return account;
-  throw refusal(a, `error looking up service account ${a.namespace}/${name}: serviceaccount ${quote(name)} not found`);
+  throw admissionForbidden(a, `error looking up service account ${a.namespace}/${name}: serviceaccount ${quote(name)} not found`);
 }
 
 /** The projected volume with token, CA and namespace, mounted where a container has nothing at that path yet. */
-function mountToken(spec: PodSpec, services: Deciding): void {
+function mountToken(spec: PodSpec, services: DecisionServices): void {
   spec.volumes ??= [];
   const { volumes } = spec;
   const names = new Set(volumes.map((v) => v.name));
@@ -89,17 +89,17 @@ function limitSecrets(a: AdmissionAttributes, spec: PodSpec, account: KubeObject
   const who = account.metadata.name;
   const tail = `is not allowed because service account ${who} does not reference that secret`;
   for (const volume of spec.volumes ?? [])
-    if (volume.secret && !mountable.has(volume.secret.secretName)) throw refusal(a, `volume with secret.secretName="${volume.secret.secretName}" ${tail}`);
+    if (volume.secret && !mountable.has(volume.secret.secretName)) throw admissionForbidden(a, `volume with secret.secretName="${volume.secret.secretName}" ${tail}`);
   const check = (label: string, containers: readonly Container[] | undefined): void => {
     for (const c of containers ?? []) {
       for (const env of c.env ?? []) {
         const secret = env.valueFrom?.secretKeyRef?.name;
         if (secret !== undefined && !mountable.has(secret))
-          throw refusal(a, `${label} ${c.name} with envVar ${env.name} referencing secret.secretName="${secret}" ${tail}`);
+          throw admissionForbidden(a, `${label} ${c.name} with envVar ${env.name} referencing secret.secretName="${secret}" ${tail}`);
       }
       for (const from of c.envFrom ?? [])
         if (from.secretRef && !mountable.has(from.secretRef.name))
-          throw refusal(a, `${label} ${c.name} with envFrom referencing secret.secretName="${from.secretRef.name}" ${tail}`);
+          throw admissionForbidden(a, `${label} ${c.name} with envFrom referencing secret.secretName="${from.secretRef.name}" ${tail}`);
     }
   };
   check("init container", spec.initContainers);
@@ -107,5 +107,5 @@ function limitSecrets(a: AdmissionAttributes, spec: PodSpec, account: KubeObject
   const pullable = new Set((account.imagePullSecrets ?? []).map((s: { name?: string }) => s.name));
   for (const [i, ref] of (spec.imagePullSecrets ?? []).entries())
     if (!pullable.has(ref.name))
-      throw refusal(a, `imagePullSecrets[${i}].name="${ref.name}" is not allowed because service account ${who} does not reference that imagePullSecret`);
+      throw admissionForbidden(a, `imagePullSecrets[${i}].name="${ref.name}" is not allowed because service account ${who} does not reference that imagePullSecret`);
 }

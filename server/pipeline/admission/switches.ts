@@ -3,13 +3,13 @@ import { lacks, type Release } from "../../../kinds/releases/index.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** The plugins in `--enable-admission-plugins` and `--disable-admission-plugins`. */
-export interface AdmissionSwitches {
+export interface AdmissionPluginFlags {
   readonly enable?: readonly string[];
   readonly disable?: readonly string[];
 }
 
 /** All settings for admission plugins at the start of a cluster. */
-export interface AdmissionSettings extends AdmissionSwitches {
+export interface AdmissionSettings extends AdmissionPluginFlags {
   /** The defaults of the plugin PodSecurity for namespaces without labels, and its exemptions. */
   readonly podSecurity?: PodSecuritySettings;
 }
@@ -65,10 +65,10 @@ const DEFAULT_OFF = [
 export const PLUGINS: readonly string[] = [...DEFAULT_ON, ...DEFAULT_OFF];
 const isKnown = (name: string): boolean => PLUGINS.includes(name);
 /** Plugins that can be enabled, but have no effect in mockube. The first has no effect upstream, either. */
-export const withoutEffect = (names: readonly string[]): string[] => names.filter((name) => name !== "AlwaysAdmit" && DEFAULT_OFF.includes(name));
+export const unimplementedPlugins = (names: readonly string[]): string[] => names.filter((name) => name !== "AlwaysAdmit" && DEFAULT_OFF.includes(name));
 
 /** The error in the switches, with upstream's text. Source: apiserver pkg/server/options/admission.go Validate. */
-export function checkSwitches({ enable = [], disable = [] }: AdmissionSwitches): string[] {
+export function validatePluginFlags({ enable = [], disable = [] }: AdmissionPluginFlags): string[] {
   const unknown = (flag: string, names: readonly string[]): string[] =>
     names.filter((name) => !isKnown(name)).map((name) => `${flag} plugin ${JSON.stringify(name)} is unknown`);
   const both = [...new Set(enable.filter((name) => disable.includes(name)))].sort();
@@ -79,12 +79,12 @@ export function checkSwitches({ enable = [], disable = [] }: AdmissionSwitches):
   ];
 }
 
-export const isOn = (name: string, { enable = [], disable = [] }: AdmissionSwitches): boolean =>
+export const isPluginEnabled = (name: string, { enable = [], disable = [] }: AdmissionPluginFlags): boolean =>
   enable.includes(name) || (DEFAULT_ON.includes(name) && !disable.includes(name));
 
 /** The enabled plugins. Those that are a part of upstream's server, and not one of its plugins, cannot be disabled. */
-export const selectPlugins = (plugins: readonly AdmissionPlugin[], switches: AdmissionSwitches = {}): readonly AdmissionPlugin[] =>
-  plugins.filter(({ name }) => !isKnown(name) || isOn(name, switches));
+export const selectPlugins = (plugins: readonly AdmissionPlugin[], switches: AdmissionPluginFlags = {}): readonly AdmissionPlugin[] =>
+  plugins.filter(({ name }) => !isKnown(name) || isPluginEnabled(name, switches));
 
 /** Plugins that do nothing without a feature gate. */
 const GATES: Readonly<Record<string, string>> = {
@@ -94,5 +94,5 @@ const GATES: Readonly<Record<string, string>> = {
 };
 
 /** The plugins that work in a version of Kubernetes. */
-export const pluginsIn = (release: Release, plugins: readonly AdmissionPlugin[]): readonly AdmissionPlugin[] =>
+export const pluginsForRelease = (release: Release, plugins: readonly AdmissionPlugin[]): readonly AdmissionPlugin[] =>
   plugins.filter(({ name }) => !lacks(release, GATES[name] ?? ""));

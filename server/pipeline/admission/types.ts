@@ -1,6 +1,6 @@
 import type { Kind } from "../../../kinds/kind.js";
 import type { KubeObject } from "../../../kinds/object.js";
-import type { Deciding, RequestContext } from "../types.js";
+import type { DecisionServices, RequestContext } from "../types.js";
 
 export type AdmissionOperation = "CREATE" | "UPDATE" | "DELETE" | "CONNECT";
 
@@ -30,18 +30,18 @@ export interface AdmissionPlugin {
   /** The operations for which the chain calls it; absent: all. Source: admission.Handler Handles. */
   readonly operations?: readonly AdmissionOperation[];
   /** Whether there are webhooks that may get the object. */
-  asks?(): boolean;
-  admit?(attributes: AdmissionAttributes, ctx: RequestContext, services: Deciding, rounds: ReinvocationContext): void;
-  validate?(attributes: AdmissionAttributes, ctx: RequestContext, services: Deciding): void;
+  hasWebhooks?(): boolean;
+  admit?(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices, rounds: ReinvocationContext): void;
+  validate?(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): void;
 }
 
 /** The mutating parts run a second time when a plugin requests it. Source: admission.ReinvocationContext. */
 export interface ReinvocationContext {
-  readonly isSecond: boolean;
+  readonly isReinvoke: boolean;
   /** Requests the second round. */
-  repeat(): void;
+  setShouldReinvoke(): void;
   /** Called when a webhook or policy has changed the object. */
-  written(): void;
+  markMutated(): void;
   /** The data that a plugin keeps from the first round for the second. */
   kept<T>(plugin: string, make: () => T): T;
 }
@@ -49,8 +49,8 @@ export interface ReinvocationContext {
 /** The chain: all mutating parts in order, later all validating parts in order. */
 export interface Admission {
   /** Whether webhooks may get the object. Without them, fields that only they would see need not be computed. */
-  asks(): boolean;
+  hasWebhooks(): boolean;
   /** Returns whether a webhook or policy has changed the object: then it may have fields that its schema does not know. */
-  admit(attributes: AdmissionAttributes, ctx: RequestContext, services: Deciding): boolean;
-  validate(attributes: AdmissionAttributes, ctx: RequestContext, services: Deciding): void;
+  admit(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): boolean;
+  validate(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): void;
 }

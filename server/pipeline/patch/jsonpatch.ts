@@ -2,9 +2,9 @@ import { cloneJson, define } from "../../../apimachinery/exact.js";
 import { quote } from "../../../apimachinery/field.js";
 import { isObject, jsonKind, sameJson } from "../../../kinds/gofmt.js";
 import { stringify } from "../../codec/encode.js";
-import { beyondFloats, nestsTooDeep } from "../../codec/json.js";
-import { patchOf } from "../../codec/patchbody.js";
-import { badRequest, custom } from "../../errors.js";
+import { findFloatOverflow, nestsTooDeep } from "../../codec/json.js";
+import { parsePatchBody } from "../../codec/patchbody.js";
+import { badRequest, customError } from "../../errors.js";
 
 /** Upstream's maximum number of operations in one patch (handlers.maxJSONPatchOperations). */
 const MAX_OPERATIONS = 10_000;
@@ -15,9 +15,9 @@ const MAX_COPIED_BYTES = 3 * 1024 * 1024;
 type PatchContainer = Record<string, unknown> | unknown[];
 
 /** A failing operation, with the text of evanphx/json-patch. Clients always get the same 422; errors about patches of webhooks contain the text. */
-export class Failed extends Error {}
+export class JsonPatchError extends Error {}
 /** A test operation whose value differs. */
-export class TestFailed extends Failed {}
+export class JsonPatchTestError extends JsonPatchError {}
 
 /** Whether the patch was decoded with `fieldValidation=Ignore`, which skips the checks of Warn and Strict and has other errors. */
 export interface PatchDecoding {
@@ -25,11 +25,11 @@ export interface PatchDecoding {
 }
 
 /** The answer to an operation that cannot be applied: NewGenericServerResponse(422). */
-const rejectedError = () => custom(422, "Invalid", "the server rejected our request due to an error in our request", {});
+const rejectedError = () => customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
 
 /** Refuses a patch with a number that is too large for Go. */
 export function checkNumbers(patch: unknown, prefix: string, into: string): void {
-  const number = beyondFloats(patch);
+  const number = findFloatOverflow(patch);
   if (number !== undefined) throw badRequest(`${prefix}json: cannot unmarshal number ${number} into Go ${into} of type float64`);
 }
 
@@ -37,7 +37,7 @@ export function checkNumbers(patch: unknown, prefix: string, into: string): void
 export function patchValue(patch: unknown, prefix: string): unknown {
   if (!(patch instanceof Uint8Array)) return patch;
   try {
-    return patchOf(patch);
+    return parsePatchBody(patch);
   } catch (error) {
     throw badRequest(prefix + (patch.byteLength === 0 ? "unexpected end of JSON input" : (error as Error).message));
   }
@@ -89,7 +89,7 @@ export function applyJsonPatch<T>(doc: T, patch: unknown, options: PatchDecoding
   checkShape(ops, ignore);
   const list = (ops ?? []) as (Record<string, unknown> | null)[];
   if (list.length > MAX_OPERATIONS) {
-    throw custom(
+    throw customError(
       413,
       "RequestEntityTooLarge",
       `Request entity too large: The allowed maximum operations in a JSON patch is ${MAX_OPERATIONS}, got ${list.length}`,
@@ -99,23 +99,23 @@ export function applyJsonPatch<T>(doc: T, patch: unknown, options: PatchDecoding
     return applyOperations(doc, list);
   } catch (error) {
     // a copy that is nested too deep also counts as a failing operation
-    if (error instanceof Failed || error instanceof RangeError) throw rejectedError();
+    if (error instanceof JsonPatchError || error instanceof RangeError) throw rejectedError();
     throw error;
   }
 }
 
 /** The same for operations that are already validated. Throws Failed. */
 export function applyOperations<T>(doc: T, operations: readonly (Readonly<Record<string, unknown>> | null)[]): T {
-  const state = new Patching(doc as PatchContainer);
+  const state = new JsonPatcher(doc as PatchContainer);
   for (const op of operations) state.run(op ?? {});
-  if (nestsTooDeep(state.root)) throw new Failed("exceeded max depth");
+  if (nestsTooDeep(state.root)) throw new JsonPatchError("exceeded max depth");
   return state.root as T;
 }
 
 const decodeToken = (token: string): string => token.replaceAll("~1", "/").replaceAll("~0", "~");
 
 /** The document while it is patched: objects and lists are copied at the first write to them. */
-class Patching {
+class JsonPatcher {
   private readonly own = new WeakSet<object>();
   /** The number of bytes in the copies so far. */
   private copied = 0;
@@ -126,13 +126,13 @@ class Patching {
       case "add": {
         const path = pointer(op.path, `add operation failed to decode path: ${MISSING}`);
         const [container, key] = this.locate(path, true) ?? fail(`add operation does not apply: doc is missing path: "${path}": ${MISSING}`);
-        told(`error in add for path: '${path}'`, () => add(container, key, value(op)));
+        withErrorContext(`error in add for path: '${path}'`, () => add(container, key, value(op)));
         break;
       }
       case "remove": {
         const path = pointer(op.path, `remove operation failed to decode path: ${MISSING}`);
         const [container, key] = this.locate(path, true) ?? fail(`remove operation does not apply: doc is missing path: "${path}": ${MISSING}`);
-        told(`error in remove for path: '${path}'`, () => remove(container, key));
+        withErrorContext(`error in remove for path: '${path}'`, () => remove(container, key));
         break;
       }
       case "replace":
@@ -141,14 +141,14 @@ class Patching {
       case "move": {
         const source = pointer(op.from, `move operation failed to decode from: ${NO_FROM}`);
         const [from, key] = this.locate(source, true) ?? fail(`move operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
-        const moved = told(`error in move for path: '${key}'`, () => {
+        const moved = withErrorContext(`error in move for path: '${key}'`, () => {
           const found = get(from, key);
           remove(from, key);
           return found;
         });
         const path = pointer(op.path, `move operation failed to decode path: ${NO_PATH}`);
         const [to, target] = this.locate(path, true) ?? fail(`move operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
-        told(`error in move for path: '${path}'`, () => add(to, target, moved ?? null));
+        withErrorContext(`error in move for path: '${path}'`, () => add(to, target, moved ?? null));
         break;
       }
       case "copy":
@@ -158,26 +158,26 @@ class Patching {
         this.test(pointer(op.path, `test operation failed to decode path: ${NO_PATH}`), op);
         break;
       default:
-        throw new Failed(`Unexpected kind: ${typeof op.op === "string" ? op.op : "unknown"}`);
+        throw new JsonPatchError(`Unexpected kind: ${typeof op.op === "string" ? op.op : "unknown"}`);
     }
   }
 
   private copy(op: Readonly<Record<string, unknown>>): void {
     const source = pointer(op.from, `copy operation failed to decode from: ${NO_FROM}`);
     const [from, key] = this.locate(source, false) ?? fail(`copy operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
-    const copied = told(`error in copy for from: '${source}'`, () => get(from, key));
+    const copied = withErrorContext(`error in copy for from: '${source}'`, () => get(from, key));
     const path = pointer(op.path, `copy operation failed to decode path: ${MISSING}`);
     const [to, target] = this.locate(path, true) ?? fail(`copy operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
     this.copied += stringify(copied ?? null).length;
     if (this.copied > MAX_COPIED_BYTES)
-      throw new Failed(`Unable to complete the copy, the accumulated size increase of copy is ${this.copied}, exceeding the limit ${MAX_COPIED_BYTES}`);
-    told("error while adding value during copy", () => add(to, target, cloneJson(copied) ?? null));
+      throw new JsonPatchError(`Unable to complete the copy, the accumulated size increase of copy is ${this.copied}, exceeding the limit ${MAX_COPIED_BYTES}`);
+    withErrorContext("error while adding value during copy", () => add(to, target, cloneJson(copied) ?? null));
   }
 
   private replace(path: string, op: Readonly<Record<string, unknown>>): void {
     if (path === "") {
       const next = op.value;
-      if (typeof next !== "object" || next === null) throw new Failed("replace operation value must be object or array: %!w(<nil>)");
+      if (typeof next !== "object" || next === null) throw new JsonPatchError("replace operation value must be object or array: %!w(<nil>)");
       this.root = next as PatchContainer;
       return;
     }
@@ -185,7 +185,7 @@ class Patching {
     try {
       get(container, key);
     } catch (error) {
-      throw error instanceof Failed ? new Failed(`replace operation does not apply: doc is missing key: ${path}: ${MISSING}`) : error;
+      throw error instanceof JsonPatchError ? new JsonPatchError(`replace operation does not apply: doc is missing key: ${path}: ${MISSING}`) : error;
     }
     if (Array.isArray(container)) container[index(container, key)] = value(op);
     else define(container, key, value(op));
@@ -195,9 +195,9 @@ class Patching {
     let actual: unknown = this.root;
     if (path !== "") {
       const [container, key] = this.locate(path, false) ?? fail(`test operation does not apply: is missing path: ${path}: ${MISSING}`);
-      actual = told(`error in test for path: '${path}'`, () => get(container, key));
+      actual = withErrorContext(`error in test for path: '${path}'`, () => get(container, key));
     }
-    if (!sameJson(actual ?? null, op.value ?? null)) throw new TestFailed(`testing value ${path} failed: test failed`);
+    if (!sameJson(actual ?? null, op.value ?? null)) throw new JsonPatchTestError(`testing value ${path} failed: test failed`);
   }
 
   /** The object or list around a pointer's last token, undefined where there is none. Text before the first slash is ignored, as upstream. */
@@ -238,15 +238,15 @@ const NO_FROM = `operation, missing from field: ${MISSING}`;
 const NO_INDEX = "invalid index referenced";
 
 function fail(message: string): never {
-  throw new Failed(message);
+  throw new JsonPatchError(message);
 }
 
 /** Adds the current step before the text of an error. */
-function told<T>(what: string, run: () => T): T {
+function withErrorContext<T>(what: string, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    throw error instanceof Failed ? new Failed(`${what}: ${error.message}`) : error;
+    throw error instanceof JsonPatchError ? new JsonPatchError(`${what}: ${error.message}`) : error;
   }
 }
 
@@ -256,7 +256,7 @@ const value = (op: Readonly<Record<string, unknown>>): unknown => op.value ?? nu
 
 /** Source: strconv.Atoi. */
 function atoi(key: string): number {
-  if (!/^[+-]?\d+$/.test(key)) throw new Failed(`strconv.Atoi: parsing ${quote(key)}: invalid syntax`);
+  if (!/^[+-]?\d+$/.test(key)) throw new JsonPatchError(`strconv.Atoi: parsing ${quote(key)}: invalid syntax`);
   const number = Number(key);
   return Math.abs(number) < 2 ** 63 ? number : fail(`strconv.Atoi: parsing ${quote(key)}: value out of range`);
 }
@@ -277,7 +277,7 @@ function find(container: PatchContainer, key: string): unknown {
   try {
     return get(container, key);
   } catch (error) {
-    if (error instanceof Failed) return undefined;
+    if (error instanceof JsonPatchError) return undefined;
     throw error;
   }
 }
@@ -291,9 +291,9 @@ function add(container: PatchContainer, key: string, v: unknown): void {
     container.push(v);
     return;
   }
-  const given = told(`value was not a proper array index: '${key}'`, () => atoi(key));
+  const given = withErrorContext(`value was not a proper array index: '${key}'`, () => atoi(key));
   const i = given < 0 ? given + container.length + 1 : given;
-  if (i < 0 || i > container.length) throw new Failed(`Unable to access invalid index: ${given}: ${NO_INDEX}`);
+  if (i < 0 || i > container.length) throw new JsonPatchError(`Unable to access invalid index: ${given}: ${NO_INDEX}`);
   container.splice(i, 0, v);
 }
 
@@ -303,6 +303,6 @@ function remove(container: PatchContainer, key: string): void {
     return;
   }
   // a member with the value undefined does not exist
-  if (get(container, key) === undefined) throw new Failed(`Unable to remove nonexistent key: ${key}: ${MISSING}`);
+  if (get(container, key) === undefined) throw new JsonPatchError(`Unable to remove nonexistent key: ${key}: ${MISSING}`);
   delete container[key];
 }

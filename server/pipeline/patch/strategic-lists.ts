@@ -2,7 +2,7 @@
  * How strategic merge patch orders merged lists: items the patch names keep the patch's order, items only the server has keep theirs, and the two are
  * interleaved along the live list. Source: apimachinery strategicpatch normalizeElementOrder, mergeSortedSlice.
  */
-import { bareError, custom } from "../../errors.js";
+import { bareError, customError } from "../../errors.js";
 import { goPlain, goTypeOf, isObject } from "../../../kinds/gofmt.js";
 import type { PatchDocument } from "./apply/values.js";
 
@@ -20,7 +20,7 @@ export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): I
     for (const item of list) {
       const type = goTypeOf(item) ?? "<nil>";
       if (found === undefined) {
-        if (type === "[]interface {}") throw custom(422, "Invalid", "the server rejected our request due to an error in our request", {});
+        if (type === "[]interface {}") throw customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
         found = type;
       } else if (found !== type) {
         throw bareError(`list element types are not identical: ${goPlain(lists)}`);

@@ -6,16 +6,16 @@ import { type FieldError, forbidden } from "../../../apimachinery/field.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import type { ParamKind, ParamRef } from "../../../kinds/schema/api/admissionregistration.v1.js";
 import { isPrivileged, type ResourceAttributes } from "../../auth/authorizer.js";
-import { peek } from "../admission/lookup.js";
-import type { Deciding, RequestContext, RequestTarget, UserInfo } from "../types.js";
+import { lookupObject } from "../admission/lookup.js";
+import type { DecisionServices, RequestContext, RequestTarget, UserInfo } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
 /** Returns the error where the user lacks a permission. */
-type PolicyRightsCheck = (object: KubeObject, old: KubeObject | undefined, ctx: RequestContext, services: Deciding) => string | undefined;
+type PolicyPermissionCheck = (object: KubeObject, old: KubeObject | undefined, ctx: RequestContext, services: DecisionServices) => string | undefined;
 
 /** Rights are looked at last, when nothing else is wrong with the object. */
-const hook = (path: string, check: PolicyRightsCheck): ResourceHook => ({
-  findings(object: KubeObject, old: KubeObject | undefined, { kind, subresource }: RequestTarget, ctx: RequestContext, services: Deciding): FieldError[] {
+const hook = (path: string, check: PolicyPermissionCheck): ResourceHook => ({
+  validate(object: KubeObject, old: KubeObject | undefined, { kind, subresource }: RequestTarget, ctx: RequestContext, services: DecisionServices): FieldError[] {
     if (subresource !== "" || ctx.trusted || isPrivileged(ctx.user)) return [];
     const text = check(object, old, ctx, services);
     if (text === undefined) return [];
@@ -25,9 +25,9 @@ const hook = (path: string, check: PolicyRightsCheck): ResourceHook => ({
 });
 
 /** Which resource a kind of parameters is: everything, as far as it is not known. */
-function resourceOf(
+function resolveParamResource(
   { apiVersion = "", kind = "" }: ParamKind,
-  { kinds }: Deciding,
+  { kinds }: DecisionServices,
 ): Pick<ResourceAttributes, "group" | "resource"> & { readonly known: boolean } {
   const [version = "", group = ""] = apiVersion.split("/").reverse();
   const found = kinds.findKind(group, version, kind);
@@ -35,44 +35,44 @@ function resourceOf(
 }
 
 /** As Go prints a user.DefaultInfo. */
-function showUser({ name, uid = "", groups, extra = {} }: UserInfo): string {
+function formatUser({ name, uid = "", groups, extra = {} }: UserInfo): string {
   const entries = Object.keys(extra)
     .sort()
     .map((key) => `${key}:[${extra[key]?.join(" ")}]`);
   return `&{${name} ${uid} [${groups.join(" ")}] map[${entries.join(" ")}]}`;
 }
 
-const checkPolicy: PolicyRightsCheck = (object, old, { user }, services) => {
+const checkPolicy: PolicyPermissionCheck = (object, old, { user }, services) => {
   const [kind, before]: readonly (ParamKind | undefined)[] = [object.spec?.paramKind, old?.spec?.paramKind];
   if (!kind || (before?.kind === kind.kind && before?.apiVersion === kind.apiVersion)) return undefined;
-  const { group, resource } = resourceOf(kind, services);
+  const { group, resource } = resolveParamResource(kind, services);
   // all of them: a right in a namespace, or on some names, is not enough
   if (services.authorizer.authorize({ user, verb: "get", group, resource, subresource: "", namespace: "*", name: "*" }).allowed) return undefined;
-  return `user ${showUser(user)} must have "get" permission on all objects of the referenced paramKind (kind=${kind.kind}, apiVersion=${kind.apiVersion})`;
+  return `user ${formatUser(user)} must have "get" permission on all objects of the referenced paramKind (kind=${kind.kind}, apiVersion=${kind.apiVersion})`;
 };
 
 /** A binding is asked about at every change: upstream compares addresses of what is in its reference. */
 const checkBinding =
-  (policies: string, refusal: (user: string, verb: string) => string): PolicyRightsCheck =>
+  (policies: string, formatDenial: (user: string, verb: string) => string): PolicyPermissionCheck =>
   (object, _old, { user }, services) => {
     const ref: ParamRef | undefined = object.spec?.paramRef;
     if (!ref) return undefined;
     const policyName: string = object.spec?.policyName ?? "";
-    const policy = peek(services, { group: "admissionregistration.k8s.io", version: "v1", resource: policies }, policyName);
+    const policy = lookupObject(services, { group: "admissionregistration.k8s.io", version: "v1", resource: policies }, policyName);
     const kind: ParamKind | undefined = policy?.spec?.paramKind;
-    const { group, resource, known } = kind ? resourceOf(kind, services) : { group: "*", resource: "*", known: true };
+    const { group, resource, known } = kind ? resolveParamResource(kind, services) : { group: "*", resource: "*", known: true };
     const verb = ref.name ? "get" : "list";
     const asked = { user, verb, group, resource, subresource: "", namespace: ref.namespace ?? "", name: ref.name ?? "" };
     if (services.authorizer.authorize(asked).allowed) return undefined;
-    const who = showUser(user);
+    const who = formatUser(user);
     const all = `to determine minimum required permissions and user ${who} does not have "${verb}" permission for all groups, versions and resources`;
     if (!policy) return `unable to get policy ${policyName} ${all}`;
     if (!known) return `unable to resolve paramKind &{${kind?.apiVersion} ${kind?.kind}} ${all}`;
-    return refusal(who, verb);
+    return formatDenial(who, verb);
   };
 
 const POLICIES = hook("spec.paramKind", checkPolicy);
-const bindings = (policies: string, refusal: (user: string, verb: string) => string): ResourceHook => hook("spec.paramRef", checkBinding(policies, refusal));
+const bindings = (policies: string, formatDenial: (user: string, verb: string) => string): ResourceHook => hook("spec.paramRef", checkBinding(policies, formatDenial));
 const ON_OBJECT = "permission on the object referenced by paramRef";
 
 export const admissionPolicyHooks: readonly (readonly [string, ResourceHook])[] = [

@@ -3,14 +3,14 @@
  * pkg/registry/authentication/selfsubjectreview.
  */
 import type { TokenReviewSpec } from "../../../kinds/schema/api/authentication.v1.js";
-import { BadCredential } from "../../auth/authenticator.js";
+import { InvalidCredentialsError } from "../../auth/authenticator.js";
 import { badRequest } from "../../errors.js";
 import { timestamp } from "../objects.js";
 import type { ReadServices, UserInfo } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
 /** authentication.k8s.io UserInfo. */
-const infoOf = ({ name, uid, groups, extra }: UserInfo) => ({
+const toApiUserInfo = ({ name, uid, groups, extra }: UserInfo) => ({
   username: name,
   ...(uid ? { uid } : {}),
   groups,
@@ -20,9 +20,9 @@ const infoOf = ({ name, uid, groups, extra }: UserInfo) => ({
 async function review({ authenticateToken }: ReadServices, token: string, wanted: readonly string[]): Promise<object> {
   try {
     const { user, audiences } = await authenticateToken(token, wanted);
-    return { authenticated: true, user: infoOf(user), audiences };
+    return { authenticated: true, user: toApiUserInfo(user), audiences };
   } catch (error) {
-    if (error instanceof BadCredential) return { error: error.message, user: {} };
+    if (error instanceof InvalidCredentialsError) return { error: error.message, user: {} };
     throw error;
   }
 }
@@ -40,7 +40,7 @@ const selfSubjectReview: ResourceHook = {
   // a new object, because the answer does not repeat the question
   answer: (_object, _target, { user }, services) => ({
     metadata: { creationTimestamp: timestamp(services.now()) },
-    status: { userInfo: infoOf(user) },
+    status: { userInfo: toApiUserInfo(user) },
   }),
 };
 

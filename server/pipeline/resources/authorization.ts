@@ -6,7 +6,7 @@ import type { KubeObject } from "../../../kinds/object.js";
 import type * as v1 from "../../../kinds/schema/api/authorization.v1.js";
 import { type AuthorizationAttributes, aggregate } from "../../auth/authorizer.js";
 import { badRequest, invalid } from "../../errors.js";
-import type { Deciding, RequestTarget, UserInfo } from "../types.js";
+import type { DecisionServices, RequestTarget, UserInfo } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
 const GROUP = "authorization.k8s.io";
@@ -16,7 +16,7 @@ const review = (userOf: (spec: v1.SubjectAccessReviewSpec, asking: UserInfo) => 
   answer(object, target, ctx, services) {
     validate(object, target);
     const spec = object.spec as v1.SubjectAccessReviewSpec;
-    const { allowed, reason } = services.authorizer.authorize(attributesOf(spec, userOf(spec, ctx.user)));
+    const { allowed, reason } = services.authorizer.authorize(attributesFromSpec(spec, userOf(spec, ctx.user)));
     const evaluationError = selectorErrors(spec.resourceAttributes);
     return { ...object, status: { allowed, ...(reason ? { reason } : {}), ...(evaluationError ? { evaluationError } : {}) } };
   },
@@ -28,14 +28,14 @@ function validate(object: KubeObject, { kind }: RequestTarget): void {
   if (errors.length) throw invalid({ group: GROUP, kind: "" }, "", errors);
 }
 
-const other = ({ user = "", uid, groups = [], extra }: v1.SubjectAccessReviewSpec): UserInfo => ({
+const userFromSpec = ({ user = "", uid, groups = [], extra }: v1.SubjectAccessReviewSpec): UserInfo => ({
   name: user,
   ...(uid ? { uid } : {}),
   groups,
   ...(extra ? { extra: extra as UserInfo["extra"] } : {}),
 });
 
-function attributesOf({ resourceAttributes: r, nonResourceAttributes: n }: v1.SubjectAccessReviewSpec, user: UserInfo): AuthorizationAttributes {
+function attributesFromSpec({ resourceAttributes: r, nonResourceAttributes: n }: v1.SubjectAccessReviewSpec, user: UserInfo): AuthorizationAttributes {
   if (!r) return { user, verb: n?.verb ?? "", path: n?.path ?? "" };
   const { verb = "", group = "", resource = "", subresource = "", name = "", namespace = "" } = r;
   return { user, verb, group, resource, subresource, name, namespace };
@@ -43,10 +43,10 @@ function attributesOf({ resourceAttributes: r, nonResourceAttributes: n }: v1.Su
 
 /** Invalid selectors restrict nothing; the answer contains their errors. Source: BuildEvaluationError. */
 function selectorErrors({ fieldSelector, labelSelector }: v1.ResourceAttributes = {}): string {
-  const field = judgeSelector(fieldSelector, parseFieldSelector, ({ operator, values }) => {
+  const field = validateSelector(fieldSelector, parseFieldSelector, ({ operator, values }) => {
     if (values?.length !== 1 || !["In", "NotIn"].includes(operator)) throw new Error("not supported");
   });
-  const label = judgeSelector(labelSelector, parseLabelSelector, (r) => labelSelectorAsSelector({ matchExpressions: [r as never] }));
+  const label = validateSelector(labelSelector, parseLabelSelector, (r) => labelSelectorAsSelector({ matchExpressions: [r as never] }));
   const text = (name: string, found: string | undefined): string[] =>
     found ? [`spec.resourceAttributes.${name} ${found === "some" ? "partially ignored" : "ignored"} due to parse error`] : [];
   return [...text("fieldSelector", field), ...text("labelSelector", label)].join("; ");
@@ -57,7 +57,7 @@ interface ReviewRequirement {
   readonly values?: readonly string[];
 }
 
-function judgeSelector(
+function validateSelector(
   selector: { rawSelector?: string; requirements?: readonly ReviewRequirement[] } | undefined,
   parse: (raw: string) => unknown,
   check: (requirement: ReviewRequirement) => unknown,
@@ -77,7 +77,7 @@ function judgeSelector(
 }
 
 const rulesReview: ResourceHook = {
-  answer(object, _target, { user }, services: Deciding) {
+  answer(object, _target, { user }, services: DecisionServices) {
     const namespace: string = object.spec?.namespace ?? "";
     if (namespace === "") throw badRequest("no namespace on request");
     const { rules, errors } = services.authorizer.rulesFor(user, namespace);
@@ -92,8 +92,8 @@ const rulesReview: ResourceHook = {
 };
 
 export const authorizationReviews: readonly (readonly [string, ResourceHook])[] = [
-  [`${GROUP}/subjectaccessreviews`, review(other)],
-  [`${GROUP}/localsubjectaccessreviews`, review(other)],
+  [`${GROUP}/subjectaccessreviews`, review(userFromSpec)],
+  [`${GROUP}/localsubjectaccessreviews`, review(userFromSpec)],
   [`${GROUP}/selfsubjectaccessreviews`, review((_spec, asking) => asking)],
   [`${GROUP}/selfsubjectrulesreviews`, rulesReview],
 ];

@@ -5,13 +5,13 @@ import type { PodCondition } from "../../../kinds/schema/api/core.v1.js";
 import { badRequest, bareError, invalid, isConflict, notFound } from "../../errors.js";
 import { commit } from "../commit.js";
 import { admitBody } from "../connect.js";
-import { decideUnstored } from "../deciding.js";
+import { decideWithoutWrite } from "../deciding.js";
 import { checkPreconditions, type DeleteParameters, remove } from "../delete.js";
-import { deleteOptionsFindings } from "../deleteoptions.js";
+import { validateDeleteOptions } from "../deleteoptions.js";
 import { get } from "../get.js";
-import { answerObject, canonicalOf, copyToEdit, timestamp } from "../objects.js";
-import type { VerbResponse, Deciding, RequestContext, Services, RequestTarget } from "../types.js";
-import { budgetOf, takeDisruption, createBudgetBusyError } from "./budget.js";
+import { objectResponse, canonicalize, copyToEdit, timestamp } from "../objects.js";
+import type { VerbResponse, DecisionServices, RequestContext, Services, RequestTarget } from "../types.js";
+import { findDisruptionBudget, takeDisruption, createBudgetBusyError } from "./budget.js";
 import { withPodCondition } from "./podconditions.js";
 
 type EvictionOptions = DeleteParameters & { readonly dryRun?: readonly string[] };
@@ -24,23 +24,23 @@ const ATTEMPTS = 20;
  * POST pods/NAME/eviction: a deletion that disruption budgets may refuse. Source: pkg/registry/core/pod/storage/eviction.go.
  */
 export async function evict(given: KubeObject, target: RequestTarget, request: RequestContext, services: Services): Promise<VerbResponse> {
-  const { options, ctx } = await decideUnstored(services, (deciding) => readEviction(given, target, request, deciding));
+  const { options, ctx } = await decideWithoutWrite(services, (deciding) => readEviction(given, target, request, deciding));
   const pinned = options.preconditions?.resourceVersion !== undefined;
   for (let attempt = 1; ; attempt++) {
     const pod = get(services, target).object;
-    if (!mayBeIgnored(pod)) {
+    if (!canIgnoreBudget(pod)) {
       await evictWithBudget(pod, options, target, ctx, services);
       break;
     }
     try {
       // a pending pod must not turn ready, and so the budget's, meanwhile
-      await condemn(services, ctx, target, isOver(pod) || pinned ? options : ifUnchanged(options, pod));
+      await addConditionAndDeletePod(services, ctx, target, isTerminalOrDeleting(pod) || pinned ? options : withVersionPrecondition(options, pod));
       break;
     } catch (error) {
       if (pinned || !isConflict(error) || attempt >= ATTEMPTS) throw error;
     }
   }
-  return answerObject(201, { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 } as KubeObject);
+  return objectResponse(201, { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 } as KubeObject);
 }
 
 /** What an eviction asks for, once it is admitted. */
@@ -48,7 +48,7 @@ function readEviction(
   given: KubeObject,
   target: RequestTarget,
   request: RequestContext,
-  services: Deciding,
+  services: DecisionServices,
 ): { readonly options: EvictionOptions; readonly ctx: RequestContext } {
   const { body, validate } = admitBody(services, request, target, given);
   if (body.metadata.name !== target.name) throw badRequest("name in URL does not match name in Eviction object");
@@ -63,24 +63,24 @@ function readEviction(
 }
 
 async function evictWithBudget(pod: KubeObject, options: EvictionOptions, target: RequestTarget, ctx: RequestContext, services: Services): Promise<void> {
-  const budget = budgetOf(services, pod);
-  if (!budget) return condemn(services, ctx, target, options);
+  const budget = findDisruptionBudget(services, pod);
+  if (!budget) return addConditionAndDeletePod(services, ctx, target, options);
   const name = budget.metadata.name ?? "";
-  if (!mayGoUnhealthy(pod, budget)) {
+  if (!canEvictUnhealthy(pod, budget)) {
     const kind = services.kinds.find("policy", "v1", "poddisruptionbudgets");
     if (kind) await takeDisruption(services, ctx, kind, budget, target.name);
-    return condemn(services, ctx, target, options);
+    return addConditionAndDeletePod(services, ctx, target, options);
   }
   try {
     // what does not count for the budget must not begin to on the way
-    await condemn(services, ctx, target, ifUnchanged(options, pod));
+    await addConditionAndDeletePod(services, ctx, target, withVersionPrecondition(options, pod));
   } catch (error) {
     throw isConflict(error) && options.preconditions?.resourceVersion === undefined ? createBudgetBusyError(name) : error;
   }
 }
 
 /** A pod that is not ready is no disruption: always under AlwaysAllow, else while the budget is kept without it. */
-function mayGoUnhealthy(pod: KubeObject, budget: KubeObject): boolean {
+function canEvictUnhealthy(pod: KubeObject, budget: KubeObject): boolean {
   const ready = (pod.status?.conditions ?? []).some((c: PodCondition) => c.type === "Ready" && c.status === "True");
   if (ready) return false;
   if (budget.spec?.unhealthyPodEvictionPolicy === "AlwaysAllow") return true;
@@ -95,17 +95,17 @@ function mergeDryRun(ctx: RequestContext, inBody: readonly string[]): boolean {
   return ctx.dryRun || inBody.length > 0;
 }
 
-const isOver = (pod: KubeObject): boolean => ["Succeeded", "Failed"].includes(pod.status?.phase) || pod.metadata.deletionTimestamp !== undefined;
+const isTerminalOrDeleting = (pod: KubeObject): boolean => ["Succeeded", "Failed"].includes(pod.status?.phase) || pod.metadata.deletionTimestamp !== undefined;
 /** Pods that do not run do not count. Source: canIgnorePDB. */
-const mayBeIgnored = (pod: KubeObject): boolean => isOver(pod) || pod.status?.phase === "Pending";
+const canIgnoreBudget = (pod: KubeObject): boolean => isTerminalOrDeleting(pod) || pod.status?.phase === "Pending";
 
-const ifUnchanged = (options: EvictionOptions, pod: KubeObject): EvictionOptions => ({
+const withVersionPrecondition = (options: EvictionOptions, pod: KubeObject): EvictionOptions => ({
   ...options,
   preconditions: { ...options.preconditions, resourceVersion: pod.metadata.resourceVersion ?? "" },
 });
 
 /** Says on the pod why it goes, and deletes it. Source: addConditionAndDeletePod. */
-async function condemn(services: Services, ctx: RequestContext, target: RequestTarget, options: EvictionOptions): Promise<void> {
+async function addConditionAndDeletePod(services: Services, ctx: RequestContext, target: RequestTarget, options: EvictionOptions): Promise<void> {
   let asked: EvictionOptions = options;
   if (!ctx.dryRun) {
     const done = await commit(services, ctx, target.kind, storageKey(target.kind, target.namespace, target.name), (current, deciding) => {
@@ -116,13 +116,13 @@ async function condemn(services: Services, ctx: RequestContext, target: RequestT
       const pod = copyToEdit(current);
       const condition: PodCondition = { type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI", message: "Eviction API: evicting" };
       pod.status = { ...pod.status, conditions: withPodCondition(pod.status?.conditions, condition, timestamp(deciding.now())) };
-      return { action: "put", object: canonicalOf(target.kind, pod) };
+      return { action: "put", object: canonicalize(target.kind, pod) };
     });
     if (options.preconditions?.resourceVersion !== undefined)
       asked = { ...options, preconditions: { ...options.preconditions, resourceVersion: done.object.metadata.resourceVersion ?? "" } };
   }
   // only the deletion itself looks at its options
-  const errors = deleteOptionsFindings(asked);
+  const errors = validateDeleteOptions(asked);
   if (errors.length) throw invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", errors);
   // the deletion has no admission of its own, as the eviction was admitted
   await remove(services, ctx, target, asked, { unadmitted: true });

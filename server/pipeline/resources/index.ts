@@ -1,4 +1,4 @@
-import type { Granting } from "../../auth/serviceaccounts/index.js";
+import type { TokenIssuer } from "../../auth/serviceaccounts/index.js";
 import { metricsHooks } from "../../resourcemetrics/hooks.js";
 import type { UsageSource } from "../../resourcemetrics/measured.js";
 import { admissionPolicyHooks } from "./admissionpolicies.js";
@@ -19,7 +19,7 @@ interface ResourceOptions {
   readonly ranges?: ServiceRanges;
   /** Whether controllers run with the API server; default: yes. */
   readonly controllers?: boolean;
-  readonly tokens?: Granting;
+  readonly tokens?: TokenIssuer;
   /** Without it there are no metrics. */
   readonly usage?: UsageSource;
 }

@@ -19,7 +19,7 @@ export const namespaces: ResourceHook = {
     };
     return { put, options: { ...options, preconditions: { uid: current.metadata.uid, ...options.preconditions } } };
   },
-  mayVanish: isFinalized,
+  canDelete: isFinalized,
 };
 
 function isFinalized(object: KubeObject): boolean {

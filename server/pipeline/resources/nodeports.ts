@@ -47,13 +47,13 @@ export class PortOperation {
 
   /** Allocates any port: a random one above the reserved band, otherwise one in it; undefined when all are taken. */
   next(): number | undefined {
-    if (this.dryRun) return this.pretend();
+    if (this.dryRun) return this.allocateDryRun();
     const [first, last] = this.range;
     const band = staticBand(this.range);
-    return this.draw(first + band, last - first - band + 1) ?? this.draw(first, band);
+    return this.allocateRandom(first + band, last - first - band + 1) ?? this.allocateRandom(first, band);
   }
 
-  private draw(base: number, size: number): number | undefined {
+  private allocateRandom(base: number, size: number): number | undefined {
     const start = Math.floor(this.random() * size);
     for (let i = 0; i < size; i++) {
       const port = base + ((start + i) % size);
@@ -63,7 +63,7 @@ export class PortOperation {
     return undefined;
   }
 
-  private pretend(): number {
+  private allocateDryRun(): number {
     const latest = this.allocated.size > 0 ? this.latest : DRY_RUN_PORT;
     for (let port = latest + 1; port < 100; port++) if (this.allocate(port) === undefined) return port;
     return this.take(latest + 1);

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../kinds/object.js";
 import { badRequest, bareError, conflict, notFound, unknownResource } from "../../errors.js";
 import { commit } from "../commit.js";
 import { admitBody } from "../connect.js";
-import { answerObject, canonicalOf, copyToEdit, timestamp } from "../objects.js";
+import { objectResponse, canonicalize, copyToEdit, timestamp } from "../objects.js";
 import type { VerbResponse, RequestContext, Services, RequestTarget } from "../types.js";
 import { evict } from "./eviction.js";
 import { withPodCondition } from "./podconditions.js";
@@ -70,7 +70,7 @@ export async function bind(given: KubeObject, target: RequestTarget, ctx: Reques
       conditions: withPodCondition(pod.status?.conditions, { type: "PodScheduled", status: "True" }, timestamp(deciding.now())),
     };
     // the server itself writes nodeName and the condition, so no field manager owns them
-    return { action: "put", object: canonicalOf(target.kind, pod) };
+    return { action: "put", object: canonicalize(target.kind, pod) };
   });
-  return answerObject(201, { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 } as KubeObject);
+  return objectResponse(201, { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 } as KubeObject);
 }

@@ -5,7 +5,7 @@ import type { ResourceHook } from "./types.js";
 
 /** Source: pkg/registry/scheduling/priorityclass/storage Delete. */
 export const priorityClasses: ResourceHook = {
-  guardDelete({ kind, name }) {
+  beforeDelete({ kind, name }) {
     if (SYSTEM_PRIORITY_CLASSES.some((c) => c.name === name))
       throw forbidden(resourceName(kind), name, "this is a system priority class and cannot be deleted");
   },

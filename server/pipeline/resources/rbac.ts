@@ -11,48 +11,48 @@ import { describeMissing, quoteAll } from "../../../kinds/rbac/rules.js";
 import type { PolicyRule, RoleRef } from "../../../kinds/schema/api/rbac.v1.js";
 import { semanticEqual } from "../../../kinds/validation/equality.js";
 import { aggregate, isPrivileged } from "../../auth/authorizer.js";
-import { clusterRules, type MissingRole, namespaceRules, rulesOf } from "../../auth/rbac/resolver.js";
-import { bareError, forbidden, notFound, qualified } from "../../errors.js";
+import { clusterRules, type MissingRole, namespaceRules, getRoleReferenceRules } from "../../auth/rbac/resolver.js";
+import { bareError, forbidden, notFound, qualifiedResource } from "../../errors.js";
 import { resourceName } from "../objects.js";
-import type { Deciding, RequestContext, RequestTarget } from "../types.js";
+import type { DecisionServices, RequestContext, RequestTarget } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
 /** An aggregated role can get any rules. */
-const EVERYTHING: readonly PolicyRule[] = [
+const FULL_AUTHORITY: readonly PolicyRule[] = [
   { verbs: ["*"], apiGroups: ["*"], resources: ["*"] },
   { verbs: ["*"], nonResourceURLs: ["*"] },
 ];
 
-type Guard = (object: KubeObject, old: KubeObject | undefined, target: RequestTarget, ctx: RequestContext, services: Deciding) => void;
+type EscalationCheck = (object: KubeObject, old: KubeObject | undefined, target: RequestTarget, ctx: RequestContext, services: DecisionServices) => void;
 
-const hook = (guard: Guard): ResourceHook => ({
-  guardCreate: (object, target, ctx, services) => {
+const hook = (guard: EscalationCheck): ResourceHook => ({
+  authorizeCreate: (object, target, ctx, services) => {
     if (!ctx.trusted && !isPrivileged(ctx.user)) guard(object, undefined, target, ctx, services);
   },
-  guardUpdate: (object, old, target, ctx, services) => {
-    if (!ctx.trusted && !isPrivileged(ctx.user) && !letsGoOnly(object, old)) guard(object, old, target, ctx, services);
+  authorizeUpdate: (object, old, target, ctx, services) => {
+    if (!ctx.trusted && !isPrivileged(ctx.user) && !isOnlyMutatingGCFields(object, old)) guard(object, old, target, ctx, services);
   },
 });
 
 /** The garbage collector may always change finalizers and owner references. Source: IsOnlyMutatingGCFields. */
-function letsGoOnly(object: KubeObject, old: KubeObject): boolean {
+function isOnlyMutatingGCFields(object: KubeObject, old: KubeObject): boolean {
   const { ownerReferences, finalizers, managedFields } = old.metadata;
   return semanticEqual({ ...object, metadata: { ...object.metadata, selfLink: undefined, ownerReferences, finalizers, managedFields } }, old);
 }
 
-const guardRole: Guard = (object, old, target, ctx, services) => {
+const guardRole: EscalationCheck = (object, old, target, ctx, services) => {
   const { kind, namespace, name } = target;
   const escalate = { user: ctx.user, verb: "escalate", group: kind.group, resource: kind.resource, subresource: "", namespace, name };
   if (services.authorizer.authorize(escalate).allowed) return;
-  refuseEscalation(object.rules ?? [], object, target, ctx, services);
+  confirmNoEscalation(object.rules ?? [], object, target, ctx, services);
   if (!isAggregated(object) && !isAggregated(old)) return;
-  if (findUncoveredRules(heldBy(ctx, services, "").rules, EVERYTHING).length)
+  if (findUncoveredRules(getUserRules(ctx, services, "").rules, FULL_AUTHORITY).length)
     throw forbidden(resourceName(kind), object.metadata.name ?? "", "must have cluster-admin privileges to use the aggregationRule");
 };
 
 const isAggregated = (role: KubeObject | undefined): boolean => (role?.aggregationRule?.clusterRoleSelectors?.length ?? 0) > 0;
 
-const guardBinding: Guard = (object, _old, target, ctx, services) => {
+const guardBinding: EscalationCheck = (object, _old, target, ctx, services) => {
   const { kind, namespace } = target;
   const ref: RoleRef = object.roleRef;
   const resource = ({ ClusterRole: "clusterroles", Role: "roles" } as Readonly<Record<string, string>>)[ref.kind];
@@ -60,27 +60,27 @@ const guardBinding: Guard = (object, _old, target, ctx, services) => {
     const bind = { user: ctx.user, verb: "bind", group: ref.apiGroup ?? "", resource, subresource: "", namespace, name: ref.name ?? "" };
     if (services.authorizer.authorize(bind).allowed) return;
   } else throw bareError(`unsupported role reference kind: ${quote(ref.kind ?? "")}`);
-  const rules = rulesOf(services.store, ref, namespace);
+  const rules = getRoleReferenceRules(services.store, ref, namespace);
   // upstream looks the role up in the request's own registry, so the error names the request's resource
   if (!Array.isArray(rules)) throw notFound(resourceName(kind), (rules as MissingRole).name);
-  refuseEscalation(rules, object, target, ctx, services);
+  confirmNoEscalation(rules, object, target, ctx, services);
 };
 
-function refuseEscalation(rules: readonly PolicyRule[], object: KubeObject, { kind, namespace }: RequestTarget, ctx: RequestContext, services: Deciding): void {
-  const held = heldBy(ctx, services, namespace);
+function confirmNoEscalation(rules: readonly PolicyRule[], object: KubeObject, { kind, namespace }: RequestTarget, ctx: RequestContext, services: DecisionServices): void {
+  const held = getUserRules(ctx, services, namespace);
   const missing = findUncoveredRules(held.rules, rules);
   if (missing.length === 0) return;
   const { name, groups } = ctx.user;
   const who = `user ${quote(name)} (groups=${quoteAll(groups)})`;
   // the reason may be a binding whose role does not exist
-  const errors = held.errors.map((missed) => `${qualified(resourceName(kind))} ${quote(missed)} not found`);
+  const errors = held.errors.map((missed) => `${qualifiedResource(resourceName(kind))} ${quote(missed)} not found`);
   const tail = errors.length ? `; resolution errors: [${aggregate(errors)}]` : "";
   const why = `${who} is attempting to grant RBAC permissions not currently held:\n${describeMissing(missing)}${tail}`;
   throw forbidden(resourceName(kind), object.metadata.name ?? "", why);
 }
 
 /** The current rules of the user, and the roles that were not found. */
-function heldBy({ user }: RequestContext, { store }: Deciding, namespace: string): { rules: PolicyRule[]; errors: string[] } {
+function getUserRules({ user }: RequestContext, { store }: DecisionServices, namespace: string): { rules: PolicyRule[]; errors: string[] } {
   const all = [...clusterRules(store, user), ...(namespace ? namespaceRules(store, user, namespace) : [])];
   return {
     rules: all.flatMap((one) => ("missing" in one ? [] : [one.rule])),

@@ -15,19 +15,19 @@ import type {
 import { semanticEqual } from "../../../kinds/validation/equality.js";
 import { nameIsDNSSubdomain } from "../../../apimachinery/names.js";
 import type { ResourceAttributes } from "../../auth/authorizer.js";
-import { forbiddenBy } from "../../auth/forbidden.js";
-import { serviceAccountOf } from "../../auth/impersonation.js";
-import { NAMESPACES, peek } from "../admission/lookup.js";
-import type { Deciding, RequestContext, RequestTarget, UserInfo } from "../types.js";
+import { forbiddenStatusError } from "../../auth/forbidden.js";
+import { splitServiceAccountUsername } from "../../auth/impersonation.js";
+import { NAMESPACES, lookupObject } from "../admission/lookup.js";
+import type { DecisionServices, RequestContext, RequestTarget, UserInfo } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
 const ADMIN_LABEL = "resource.kubernetes.io/admin-access";
 const NODE_NAME = "authentication.kubernetes.io/node-name";
 
 /** Devices that others use may be given to administrators' namespaces only. `path` is where that was asked for. */
-function adminFindings(path: string | undefined, { namespace }: RequestTarget, services: Deciding): FieldError[] {
+function validateAdminAccess(path: string | undefined, { namespace }: RequestTarget, services: DecisionServices): FieldError[] {
   if (path === undefined) return [];
-  const found = peek(services, NAMESPACES, namespace);
+  const found = lookupObject(services, NAMESPACES, namespace);
   if (!found) return [internal(path, `could not retrieve namespace to verify admin access: namespaces "${namespace}" not found`)];
   if (found.metadata.labels?.[ADMIN_LABEL] === "true") return [];
   return [forbidden(path, `admin access to devices requires the \`${ADMIN_LABEL}: true\` label on the containing namespace`)];
@@ -45,15 +45,15 @@ function adminResult(status: ResourceClaimStatus | undefined): string | undefine
 }
 
 /** The text of the refusal, undefined when allowed. */
-function refusal(attributes: ResourceAttributes, services: Deciding): string | undefined {
+function denialReason(attributes: ResourceAttributes, services: DecisionServices): string | undefined {
   const { allowed, reason } = services.authorizer.authorize(attributes);
-  return allowed ? undefined : forbiddenBy(attributes, reason).status.message;
+  return allowed ? undefined : forbiddenStatusError(attributes, reason).status.message;
 }
 
 /** Allocating and reserving is the scheduler's: a right on `resourceclaims/binding` in all namespaces. */
-function bindingFindings(status: ResourceClaimStatus, old: ResourceClaimStatus, base: ResourceAttributes, services: Deciding): FieldError[] {
+function authorizeBinding(status: ResourceClaimStatus, old: ResourceClaimStatus, base: ResourceAttributes, services: DecisionServices): FieldError[] {
   if (internalEqual("*AllocationResult", status.allocation, old.allocation) && semanticEqual(status.reservedFor, old.reservedFor)) return [];
-  const said = refusal({ ...base, subresource: "binding", namespace: "", name: "" }, services);
+  const said = denialReason({ ...base, subresource: "binding", namespace: "", name: "" }, services);
   if (said === undefined) return [];
   const text = `changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="${base.verb}" permission: ${said}`;
   return [forbidden("status.allocation", text)];
@@ -86,16 +86,16 @@ function allocatedNode(allocation: AllocationResult | undefined): string {
 /** Whether the account runs on that node, as its token says. */
 function runsOn(user: UserInfo, node: string): boolean {
   const names = user.extra?.[NODE_NAME] ?? [];
-  return node !== "" && serviceAccountOf(user.name) !== undefined && names.length === 1 && names[0] === node && nameIsDNSSubdomain(node, false).length === 0;
+  return node !== "" && splitServiceAccountUsername(user.name) !== undefined && names.length === 1 && names[0] === node && nameIsDNSSubdomain(node, false).length === 0;
 }
 
 /** Drivers write of their own devices: from the device's node with one verb, from anywhere with another. */
-function deviceFindings(status: ResourceClaimStatus, old: ResourceClaimStatus, base: ResourceAttributes, services: Deciding): FieldError[] {
+function authorizeDeviceStatus(status: ResourceClaimStatus, old: ResourceClaimStatus, base: ResourceAttributes, services: DecisionServices): FieldError[] {
   if (!status.allocation) return [];
   const anywhere = `arbitrary-node:${base.verb}`;
   const verbs = runsOn(base.user, allocatedNode(status.allocation)) ? [`associated-node:${base.verb}`, anywhere] : [anywhere];
   return modifiedDrivers(status, old).flatMap((name) => {
-    const said = verbs.map((verb) => refusal({ ...base, verb, subresource: "driver", name }, services));
+    const said = verbs.map((verb) => denialReason({ ...base, verb, subresource: "driver", name }, services));
     if (said.includes(undefined)) return [];
     return [
       forbidden("status.devices", `changing status.devices requires resource="resourceclaims/driver", verb="[${verbs.join(" ")}]" permission: ${said[0]}`),
@@ -103,23 +103,23 @@ function deviceFindings(status: ResourceClaimStatus, old: ResourceClaimStatus, b
   });
 }
 
-function statusFindings(object: KubeObject, old: KubeObject, target: RequestTarget, ctx: RequestContext, services: Deciding): FieldError[] {
+function validateStatusUpdate(object: KubeObject, old: KubeObject, target: RequestTarget, ctx: RequestContext, services: DecisionServices): FieldError[] {
   const [status, before]: ResourceClaimStatus[] = [object.status ?? {}, old.status ?? {}];
   // What was granted stays granted: the allocation never changes.
-  const out = adminResult(before) ? [] : adminFindings(adminResult(status), target, services);
+  const out = adminResult(before) ? [] : validateAdminAccess(adminResult(status), target, services);
   if (ctx.trusted) return out;
   const { kind, namespace, name, subresource } = target;
   const base = { user: ctx.user, verb: ctx.verb ?? "update", group: kind.group, resource: kind.resource, subresource, namespace, name };
-  return [...out, ...bindingFindings(status, before, base, services), ...deviceFindings(status, before, base, services)];
+  return [...out, ...authorizeBinding(status, before, base, services), ...authorizeDeviceStatus(status, before, base, services)];
 }
 
 export const resourceClaims: ResourceHook = {
-  findings(object, old, target, ctx, services) {
-    if (!old) return adminFindings(adminRequest(object.spec?.devices?.requests), target, services);
-    return target.subresource === "status" ? statusFindings(object, old, target, ctx, services) : [];
+  validate(object, old, target, ctx, services) {
+    if (!old) return validateAdminAccess(adminRequest(object.spec?.devices?.requests), target, services);
+    return target.subresource === "status" ? validateStatusUpdate(object, old, target, ctx, services) : [];
   },
 };
 
 export const resourceClaimTemplates: ResourceHook = {
-  findings: (object, old, target, _, services) => (old ? [] : adminFindings(adminRequest(object.spec?.spec?.devices?.requests), target, services)),
+  validate: (object, old, target, _, services) => (old ? [] : validateAdminAccess(adminRequest(object.spec?.spec?.devices?.requests), target, services)),
 };

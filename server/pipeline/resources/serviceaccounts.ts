@@ -3,35 +3,35 @@ import { tokenRequest } from "../../../kinds/authentication/tokenrequest/index.j
 import { quote, invalid as wrong } from "../../../apimachinery/field.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import type { BoundObjectReference, TokenRequestSpec } from "../../../kinds/schema/api/authentication.v1.js";
-import { type Bound, nodeOf } from "../../auth/serviceaccounts/claims.js";
-import type { Granting } from "../../auth/serviceaccounts/index.js";
+import { type BoundObjects, getPodNode } from "../../auth/serviceaccounts/claims.js";
+import type { TokenIssuer } from "../../auth/serviceaccounts/index.js";
 import { badRequest, conflict, invalid, notFound } from "../../errors.js";
-import { NODES, peek } from "../admission/lookup.js";
+import { NODES, lookupObject } from "../admission/lookup.js";
 import type { AdmissionAttributes } from "../admission/types.js";
-import { decideUnstored } from "../deciding.js";
+import { decideWithoutWrite } from "../deciding.js";
 import { trackUpdate } from "../managed.js";
-import { ensureNamespace, foldOwnerReferences, setTypeMeta } from "../metadata.js";
-import { answerObject, canonicalOf, copyToEdit, timestamp } from "../objects.js";
-import type { VerbResponse, Deciding, RequestContext, RequestTarget } from "../types.js";
+import { ensureNamespace, dedupOwnerReferences, setTypeMeta } from "../metadata.js";
+import { objectResponse, canonicalize, copyToEdit, timestamp } from "../objects.js";
+import type { VerbResponse, DecisionServices, RequestContext, RequestTarget } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
 const SUBJECT = { group: tokenRequest.group, kind: tokenRequest.kind };
 
-export const serviceAccounts = (tokens: Granting): ResourceHook => ({
-  connect: { token: (body, target, ctx, services) => decideUnstored(services, (deciding) => createToken(copyToEdit(body), target, ctx, deciding, tokens)) },
+export const serviceAccounts = (tokens: TokenIssuer): ResourceHook => ({
+  connect: { token: (body, target, ctx, services) => decideWithoutWrite(services, (deciding) => createToken(copyToEdit(body), target, ctx, deciding, tokens)) },
 });
 
-function createToken(given: KubeObject, target: RequestTarget, ctx: RequestContext, services: Deciding, tokens: Granting): VerbResponse {
+function createToken(given: KubeObject, target: RequestTarget, ctx: RequestContext, services: DecisionServices, tokens: TokenIssuer): VerbResponse {
   const { namespace, name } = target;
   setTypeMeta(given, tokenRequest);
   ensureNamespace(given, tokenRequest, namespace);
   tokenRequest.defaults?.(given);
-  foldOwnerReferences(given, ctx, false);
+  dedupOwnerReferences(given, ctx, false);
   const request = trackUpdate(services, ctx, { kind: tokenRequest, subresource: target.subresource }, undefined, given);
   const { kind, subresource } = target;
   const attributes: AdmissionAttributes = { operation: "CREATE", kind, subresource, type: tokenRequest, namespace, name, object: request, old: undefined };
   services.admission.admit(attributes, ctx, services);
-  foldOwnerReferences(request, ctx, true);
+  dedupOwnerReferences(request, ctx, true);
 
   const { metadata } = request;
   const spec = request.spec as TokenRequestSpec;
@@ -53,26 +53,26 @@ function createToken(given: KubeObject, target: RequestTarget, ctx: RequestConte
   if (findings.length) throw invalid(SUBJECT, "", findings);
   services.admission.validate(attributes, ctx, services);
 
-  const bound = spec.boundObjectRef ? boundTo(spec.boundObjectRef, target, services) : {};
+  const bound = spec.boundObjectRef ? resolveBoundObject(spec.boundObjectRef, target, services) : {};
   const { expirationSeconds: seconds = 0 } = spec;
   const { token, credential } = tokens.grant(account, bound, { audiences: spec.audiences, seconds, now });
   ctx.annotate?.("authentication.kubernetes.io/issued-credential-id", credential);
   request.status = { token, expirationTimestamp: timestamp(now + seconds * 1000) };
-  return answerObject(201, canonicalOf(tokenRequest, request));
+  return objectResponse(201, canonicalize(tokenRequest, request));
 }
 
-function find(services: Deciding, resource: string, namespace: string, name: string): KubeObject {
+function find(services: DecisionServices, resource: string, namespace: string, name: string): KubeObject {
   if (name === "") throw badRequest("Name parameter required.");
-  const object = peek(services, { group: "", version: "v1", resource }, name, namespace);
+  const object = lookupObject(services, { group: "", version: "v1", resource }, name, namespace);
   if (!object) throw notFound({ group: "", resource }, name);
   return object;
 }
 
 /** The object that a token is to die with. */
-function boundTo({ apiVersion = "", kind = "", name = "", uid }: BoundObjectReference, target: RequestTarget, services: Deciding): Bound {
+function resolveBoundObject({ apiVersion = "", kind = "", name = "", uid }: BoundObjectReference, target: RequestTarget, services: DecisionServices): BoundObjects {
   const [version = "", group = "", ...more] = apiVersion.split("/").reverse();
-  if (more.length > 0) return boundTo({ kind, name, uid }, target, services);
-  const bound = group === "" ? byKind(kind, name, target, services) : undefined;
+  if (more.length > 0) return resolveBoundObject({ kind, name, uid }, target, services);
+  const bound = group === "" ? getBoundObject(kind, name, target, services) : undefined;
   if (!bound) throw badRequest(`cannot bind token to object of type ${group}/${version}, Kind=${kind}`);
   const [object] = Object.values(bound) as [KubeObject];
   const { uid: actual } = object.metadata;
@@ -85,12 +85,12 @@ function boundTo({ apiVersion = "", kind = "", name = "", uid }: BoundObjectRefe
   return bound;
 }
 
-function byKind(kind: string, name: string, { namespace, name: account }: RequestTarget, services: Deciding): Bound | undefined {
+function getBoundObject(kind: string, name: string, { namespace, name: account }: RequestTarget, services: DecisionServices): BoundObjects | undefined {
   if (kind === "Secret") return { secret: find(services, "secrets", namespace, name) };
   if (kind === "Node") return { node: find(services, "nodes", "", name) };
   if (kind !== "Pod") return undefined;
   const pod = find(services, "pods", namespace, name);
   if (pod.spec.serviceAccountName !== account)
     throw badRequest(`cannot bind token for serviceaccount ${quote(account)} to pod running with different serviceaccount name.`);
-  return { pod, node: nodeOf(pod, (node) => peek(services, NODES, node)) };
+  return { pod, node: getPodNode(pod, (node) => lookupObject(services, NODES, node)) };
 }

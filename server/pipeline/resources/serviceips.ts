@@ -63,10 +63,10 @@ export function addressRanges(serviceCIDRs: readonly KubeObject[]): AddressRange
   return [...out.values()];
 }
 
-export const rangeHolds = (range: AddressRange, address: number): boolean => address >= range.first && address <= range.last;
+export const rangeContains = (range: AddressRange, address: number): boolean => address >= range.first && address <= range.last;
 
 /** A free address in one range: a random one in its dynamic part, otherwise one in its static part; undefined when it is full. */
-function drawFrom({ first, last, dynamic }: AddressRange, taken: (address: string) => boolean, random: () => number): string | undefined {
+function pickFreeAddressInRange({ first, last, dynamic }: AddressRange, taken: (address: string) => boolean, random: () => number): string | undefined {
   const parts: readonly (readonly [number, number])[] = [
     [dynamic, last - dynamic + 1],
     [first, dynamic - first],
@@ -82,11 +82,11 @@ function drawFrom({ first, last, dynamic }: AddressRange, taken: (address: strin
 }
 
 /** A free address in any ready range, beginning with a random one. Undefined when all are full. */
-export function drawAddress(ranges: readonly AddressRange[], taken: (address: string) => boolean, random: () => number): string | undefined {
+export function pickFreeAddress(ranges: readonly AddressRange[], taken: (address: string) => boolean, random: () => number): string | undefined {
   const ready = ranges.filter((range) => range.ready);
   const start = ready.length > 1 ? Math.floor(random() * ready.length) : 0;
   for (let i = 0; i < ready.length; i++) {
-    const found = drawFrom(ready[(start + i) % ready.length] as AddressRange, taken, random);
+    const found = pickFreeAddressInRange(ready[(start + i) % ready.length] as AddressRange, taken, random);
     if (found !== undefined) return found;
   }
   return undefined;

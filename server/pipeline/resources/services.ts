@@ -6,14 +6,14 @@ import { addressName, addressObject } from "../../../kinds/networking/ipaddress/
 import type { KubeObject, ManagedFieldsEntry } from "../../../kinds/object.js";
 import type { ServicePort } from "../../../kinds/schema/api/core.v1.js";
 import { bareError, internalError, invalid } from "../../errors.js";
-import { peekAll, SERVICE_CIDRS, SERVICES } from "../admission/lookup.js";
-import { commitAlong } from "../commit.js";
+import { lookupObjects, SERVICE_CIDRS, SERVICES } from "../admission/lookup.js";
+import { commitInTransaction } from "../commit.js";
 import { remove } from "../delete.js";
 import { trackUpdate } from "../managed.js";
 import { timestamp } from "../objects.js";
-import type { Deciding, RequestContext } from "../types.js";
+import type { DecisionServices, RequestContext } from "../types.js";
 import { PortOperation, type PortRange } from "./nodeports.js";
-import { type AddressRange, ALLOCATED, addressNumber, addressRanges, drawAddress, MISMATCHED, NOT_READY, notInRange, rangeHolds } from "./serviceips.js";
+import { type AddressRange, ALLOCATED, addressNumber, addressRanges, pickFreeAddress, MISMATCHED, NOT_READY, notInRange, rangeContains } from "./serviceips.js";
 import type { ResourceHook } from "./types.js";
 import type { PartialServiceSpec } from "../../../kinds/core/service/types.js";
 
@@ -35,9 +35,9 @@ const SUBJECT = { group: "", kind: "Service" };
  * Source: pkg/registry/core/service/storage (alloc.go, storage.go).
  */
 export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHook {
-  const take = createTaking();
+  const take = createIpAddressWriter();
   return {
-    found: withTrafficPolicy,
+    restoreHiddenFields: withTrafficPolicy,
     beginCreate(object, ctx, services) {
       normalizeClusterIPs(object);
       const allocation = new ServiceAllocation(ranges, services, object, ctx);
@@ -56,11 +56,11 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
       // storage.defaultOnReadInternalTrafficPolicy: nothing is routed to an external name
       if (object.spec?.type === "ExternalName") object.spec.internalTrafficPolicy = undefined;
     },
-    alongside(old, now, services) {
+    writeRelated(old, now, services) {
       const kind = services.kinds.find("networking.k8s.io", "v1", "ipaddresses");
       if (!kind) return;
-      const before = addressesOf(old);
-      const after = addressesOf(now);
+      const before = getClusterIPs(old);
+      const after = getClusterIPs(now);
       for (const address of after) if (!before.includes(address)) take(kind, address, now as KubeObject, services);
       for (const address of before) if (!after.includes(address)) release(kind, address, services);
     },
@@ -86,7 +86,7 @@ function withTrafficPolicy(current: KubeObject): KubeObject {
 const ownsTrafficPolicy = (fields: ManagedFieldsEntry["fieldsV1"]): boolean => Object.hasOwn((fields?.["f:spec"] ?? {}) as object, "f:internalTrafficPolicy");
 
 /** The addresses a Service holds; none for headless and external ones. */
-export function addressesOf(service: KubeObject | undefined): readonly string[] {
+export function getClusterIPs(service: KubeObject | undefined): readonly string[] {
   const spec: PartialServiceSpec = service?.spec ?? {};
   if (spec.type === "ExternalName" || spec.clusterIPs?.[0] === "None") return [];
   return (spec.clusterIPs ?? []).filter((address) => address !== "");
@@ -95,15 +95,15 @@ export function addressesOf(service: KubeObject | undefined): readonly string[] 
 /** The API server's own client, which writes the IPAddress. */
 const LOOPBACK = { user: { name: "system:apiserver", groups: ["system:masters"] }, userAgent: "kube-apiserver", fieldManager: "kube-apiserver" };
 
-type Take = (kind: Kind, address: string, service: KubeObject, services: Deciding) => void;
+type IpAddressWriter = (kind: Kind, address: string, service: KubeObject, services: DecisionServices) => void;
 
 /** Writes the IPAddress of an address. Who owns its fields is worked out for the first and is the same for all. */
-function createTaking(): Take {
+function createIpAddressWriter(): IpAddressWriter {
   const ctx: RequestContext = { ...LOOPBACK, dryRun: false, fieldValidation: "Ignore", warn: () => {} };
   let owned: Omit<ManagedFieldsEntry, "time"> | undefined;
   return (kind, address, service, services) => {
     const { metadata, spec } = addressObject(address, service);
-    commitAlong(services, kind, storageKey(kind, "", metadata.name ?? ""), (current) => {
+    commitInTransaction(services, kind, storageKey(kind, "", metadata.name ?? ""), (current) => {
       if (current) return { action: "none", object: current };
       const time = timestamp(services.now());
       if (!owned) {
@@ -127,8 +127,8 @@ function createTaking(): Take {
 }
 
 /** As DELETE would have it: what has finalizers is marked. */
-function release(kind: Kind, address: string, services: Deciding): void {
-  commitAlong(services, kind, storageKey(kind, "", addressName(address)), (current) => {
+function release(kind: Kind, address: string, services: DecisionServices): void {
+  commitInTransaction(services, kind, storageKey(kind, "", addressName(address)), (current) => {
     if (!current) return { action: "none", object: { metadata: {} } };
     if (!current.metadata.finalizers?.length) return { action: "delete", object: current };
     const deletionTimestamp = current.metadata.deletionTimestamp ?? timestamp(services.now());
@@ -146,7 +146,7 @@ class ServiceAllocation {
 
   constructor(
     private readonly ranges: ServiceRanges,
-    private readonly services: Deciding,
+    private readonly services: DecisionServices,
     object: KubeObject,
     private readonly ctx: RequestContext,
   ) {
@@ -177,16 +177,16 @@ class ServiceAllocation {
     const { spec } = this;
     if (spec.type === "ExternalName" || spec.clusterIPs?.[0] === "None" || spec.clusterIP === "None") return;
     const isDefault = (object: KubeObject): boolean => object.metadata.name === DEFAULT_SERVICE_CIDR;
-    const cidrs = peekAll(this.services, SERVICE_CIDRS);
+    const cidrs = lookupObjects(this.services, SERVICE_CIDRS);
     const ranges = addressRanges([...cidrs.filter(isDefault), ...cidrs.filter((object) => !isDefault(object))]);
     const wanted = spec.clusterIPs?.[0] ?? "";
     if (wanted) {
-      const why = this.ctx.dryRun ? pretendedFault(wanted, ranges) : this.fault(wanted, ranges);
+      const why = this.ctx.dryRun ? validateDryRunAddress(wanted, ranges) : this.fault(wanted, ranges);
       if (why !== undefined) throw this.refuse("spec.clusterIPs", spec.clusterIPs, `failed to allocate IP ${wanted}: ${why}`);
       spec.clusterIP = wanted;
       return;
     }
-    const address = this.ctx.dryRun ? this.pretended(ranges) : drawAddress(ranges, this.takenness(), () => this.services.random());
+    const address = this.ctx.dryRun ? this.pretended(ranges) : pickFreeAddress(ranges, this.takenness(), () => this.services.random());
     if (address === undefined) throw internalError(`failed to allocate a serviceIP for Service ${quote(this.name)}: range is full`);
     const why = this.ctx.dryRun ? undefined : this.unfit(address);
     if (why !== undefined) throw this.refuse("spec.clusterIPs", spec.clusterIPs ?? [""], `failed to allocate IP: ${why}`);
@@ -204,7 +204,7 @@ class ServiceAllocation {
 
   private fault(wanted: string, ranges: readonly AddressRange[]): string | undefined {
     const n = addressNumber(wanted);
-    if (n === undefined || !ranges.some((range) => range.ready && rangeHolds(range, n))) return MISMATCHED;
+    if (n === undefined || !ranges.some((range) => range.ready && rangeContains(range, n))) return MISMATCHED;
     return this.unfit(wanted) ?? (this.takenness()(addressName(wanted)) ? ALLOCATED : undefined);
   }
 
@@ -218,7 +218,7 @@ class ServiceAllocation {
   private ports(): PortOperation {
     this.operation ??= new PortOperation(
       this.ranges.nodePorts,
-      peekAll(this.services, SERVICES).flatMap(({ spec = {} }) => [...nodePortsOf(spec), ...(spec.healthCheckNodePort ? [spec.healthCheckNodePort] : [])]),
+      lookupObjects(this.services, SERVICES).flatMap(({ spec = {} }) => [...nodePortsOf(spec), ...(spec.healthCheckNodePort ? [spec.healthCheckNodePort] : [])]),
       () => this.services.random(),
       this.ctx.dryRun,
     );
@@ -292,11 +292,11 @@ class ServiceAllocation {
 }
 
 /** A dry run asks one range only, and not whether the address is taken. */
-function pretendedFault(wanted: string, ranges: readonly AddressRange[]): string | undefined {
+function validateDryRunAddress(wanted: string, ranges: readonly AddressRange[]): string | undefined {
   const n = addressNumber(wanted);
-  const range = ranges.find((one) => n !== undefined && rangeHolds(one, n)) ?? ranges[0];
+  const range = ranges.find((one) => n !== undefined && rangeContains(one, n)) ?? ranges[0];
   if (!range?.ready) return NOT_READY;
-  return n !== undefined && rangeHolds(range, n) ? undefined : notInRange(addressName(wanted), range);
+  return n !== undefined && rangeContains(range, n) ? undefined : notInRange(addressName(wanted), range);
 }
 
 /** By port, the first node port that is asked for. */

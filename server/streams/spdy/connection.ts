@@ -3,10 +3,10 @@
  */
 import type { Duplex } from "node:stream";
 import type { WireClock } from "../call.js";
-import { Valve } from "../valve.js";
+import { Backpressure } from "../valve.js";
 import { dataFrame, type SpdyFrame, FrameReader, goAwayFrame, pingFrame, RESET, replyFrame, resetFrame } from "./frames.js";
 import { type SpdyHeaders, HeaderWriter, SpdyError } from "./headers.js";
-import { type Carrier, SpdyStream } from "./stream.js";
+import { type SpdyTransport, SpdyStream } from "./stream.js";
 
 export interface SpdyHandler {
   /** Whether a stream with these headers is valid; an invalid one is reset. */
@@ -18,14 +18,14 @@ export interface SpdyHandler {
 
 const MOST_STREAMS = 10_000;
 /** The maximum size of answers that the client has not read. */
-const MOST_UNREAD_BYTES = 16 * 1024 * 1024;
+const MAX_UNREAD_BYTES = 16 * 1024 * 1024;
 /** The time for the client to close a finished connection. */
 const LINGER_MS = 10_000;
 
-export class SpdyConnection implements Carrier {
+export class SpdyConnection implements SpdyTransport {
   private readonly streams = new Map<number, SpdyStream>();
   private readonly writer = new HeaderWriter();
-  private readonly valve: Valve;
+  private readonly valve: Backpressure;
   private last = 0;
   private isOver = false;
 
@@ -34,7 +34,7 @@ export class SpdyConnection implements Carrier {
     private readonly handler: SpdyHandler,
     private readonly clock: WireClock,
   ) {
-    this.valve = new Valve({ pause: () => wire.pause(), resume: () => wire.resume(), ping: () => this.answer(pingFrame(2)) }, clock);
+    this.valve = new Backpressure({ pause: () => wire.pause(), resume: () => wire.resume(), ping: () => this.answer(pingFrame(2)) }, clock);
     const reader = new FrameReader({
       control: (frame) => this.control(frame),
       data: (id, bytes, isLast) => this.streams.get(id)?.receive(bytes, isLast),
@@ -95,7 +95,7 @@ export class SpdyConnection implements Carrier {
   }
 
   private answer(frame: Buffer): void {
-    if (this.wire.writableLength > MOST_UNREAD_BYTES) this.wire.destroy();
+    if (this.wire.writableLength > MAX_UNREAD_BYTES) this.wire.destroy();
     else this.wire.write(frame);
   }
 

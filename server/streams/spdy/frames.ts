@@ -16,7 +16,7 @@ const VERSION = 3;
 const CONTROL = 0x80000000;
 const HEAD_BYTES = 8;
 /** A longer control frame ends the connection. */
-const MOST_CONTROL_BYTES = 64 * 1024;
+const MAX_CONTROL_BYTES = 64 * 1024;
 const LAST = 1;
 
 interface FrameHandler {
@@ -57,7 +57,7 @@ export class FrameReader {
         all = all.subarray(HEAD_BYTES);
         continue;
       }
-      if (length > MOST_CONTROL_BYTES) throw new SpdyError("a control frame is too long");
+      if (length > MAX_CONTROL_BYTES) throw new SpdyError("a control frame is too long");
       if (all.length < HEAD_BYTES + length) break;
       if (first >>> 16 !== ((CONTROL >>> 16) | VERSION)) throw new SpdyError("not SPDY/3");
       this.handler.control(this.parse(first & 0xffff, flags, all.subarray(HEAD_BYTES, HEAD_BYTES + length)));

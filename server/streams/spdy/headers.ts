@@ -8,7 +8,7 @@ export class SpdyError extends Error {}
 export type SpdyHeaders = ReadonlyMap<string, string>;
 
 /** The maximum size and number of headers in one frame. */
-const MOST_BYTES = 64 * 1024;
+const MAX_BYTES = 64 * 1024;
 const MOST_HEADERS = 100;
 /** The size of zlib's window. */
 const WINDOW = 32 * 1024;
@@ -27,7 +27,7 @@ export class HeaderReader {
       text = inflateRawSync(body, {
         dictionary: this.window?.length ? this.window : undefined,
         finishFlush: constants.Z_SYNC_FLUSH,
-        maxOutputLength: MOST_BYTES,
+        maxOutputLength: MAX_BYTES,
       });
     } catch (error) {
       throw new SpdyError(`headers: ${(error as Error).message}`);

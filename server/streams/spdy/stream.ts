@@ -2,7 +2,7 @@ import { Duplex } from "node:stream";
 import type { SpdyHeaders } from "./headers.js";
 
 /** The functions of the connection that a stream needs. */
-export interface Carrier {
+export interface SpdyTransport {
   send(id: number, bytes: Uint8Array, isLast: boolean, done: (error?: Error | null) => void): void;
   /** Called when its reader has enough data, and when it needs more. */
   shut(stream: SpdyStream): void;
@@ -11,7 +11,7 @@ export interface Carrier {
 }
 
 /** The maximum size of unread data, above which the client's connection is not read. */
-const WAITING_BYTES = 256 * 1024;
+const HIGH_WATER_MARK = 256 * 1024;
 /** The maximum size of a frame, so that streams take turns. */
 const FRAME_BYTES = 64 * 1024;
 const NOTHING = new Uint8Array();
@@ -23,9 +23,9 @@ export class SpdyStream extends Duplex {
   constructor(
     readonly id: number,
     readonly headers: SpdyHeaders,
-    private readonly carrier: Carrier,
+    private readonly carrier: SpdyTransport,
   ) {
-    super({ readableHighWaterMark: WAITING_BYTES });
+    super({ readableHighWaterMark: HIGH_WATER_MARK });
     this.on("error", () => {});
   }
 

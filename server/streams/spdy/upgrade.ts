@@ -1,7 +1,7 @@
 /** Upgrades a request to a SPDY connection. Sources: httpstream.Handshake, spdy.UpgradeResponse. */
 import type { IncomingHttpHeaders } from "node:http";
 import type { Duplex } from "node:stream";
-import { answerPlainly } from "../../http/plain.js";
+import { sendPlainText } from "../../http/plain.js";
 import type { UpgradeConnection } from "../../http/upgrade.js";
 import type { StreamCall } from "../call.js";
 
@@ -9,11 +9,11 @@ const VERSIONS = "X-Stream-Protocol-Version";
 const ACCEPTED = "X-Accepted-Stream-Protocol-Versions";
 const KEEP_ALIVE_MS = 15_000;
 
-type Agreed = { readonly protocol: string } | { readonly code: 400 | 403; readonly text: string };
+type NegotiatedSpdyProtocol = { readonly protocol: string } | { readonly code: 400 | 403; readonly text: string };
 
 /** The client's first protocol that is also in `ours`, or why there is none. */
-function negotiateSpdyProtocol(headers: IncomingHttpHeaders, ours: readonly string[]): Agreed {
-  const bad = (why: string): Agreed => ({ code: 400, text: `unable to upgrade: ${why}` });
+function negotiateSpdyProtocol(headers: IncomingHttpHeaders, ours: readonly string[]): NegotiatedSpdyProtocol {
+  const bad = (why: string): NegotiatedSpdyProtocol => ({ code: 400, text: `unable to upgrade: ${why}` });
   const named = headers[VERSIONS.toLowerCase()];
   if (named === undefined) return bad(`header ${VERSIONS} does not exist in request with ${Object.keys(headers).length} headers`);
   const theirs = String(named)
@@ -38,7 +38,7 @@ export function openSpdy(
   const agreed = negotiateSpdyProtocol(request.raw.headers, ours);
   if ("text" in agreed) {
     if (agreed.code === 403) reply.header(ACCEPTED, ours);
-    void answerPlainly(reply, agreed.code, agreed.text);
+    void sendPlainText(reply, agreed.code, agreed.text);
     return undefined;
   }
   reply.hijack();

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { addressOf } from "../../../cli/class/address.js";
 import { learnersOf, namesIn, namesInTable, numbered } from "../../../cli/class/names.js";
 import { recordCheck, recordVisit, type LearnerNotes, recordStep } from "../../../cli/class/notes.js";
-import { createTurns } from "../../../client/turns.js";
+import { createLimiter } from "../../../client/turns.js";
 import { decodeText } from "../../../kinds/text.js";
 
 describe("who learns", () => {
@@ -76,7 +76,7 @@ describe("what the board knows", () => {
 
 describe("commands of a class", () => {
   it("run two at a time, in the order in which they were asked for", async () => {
-    const inTurn = createTurns(2);
+    const inTurn = createLimiter(2);
     const [begun, ends]: [number[], (() => void)[]] = [[], []];
     const work = [0, 1, 2, 3].map((i) =>
       inTurn(

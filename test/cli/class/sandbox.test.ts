@@ -14,7 +14,7 @@ import { describeSandboxed, SANDBOX } from "./terminal/sandbox.js";
 import { createPlaces } from "../../../cli/class/sandbox/places.js";
 import type { Sandbox, SandboxedCommand, SandboxedProcess, SandboxOptions } from "../../../cli/class/sandbox/types.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { kubeconfigText } from "../../../cluster/kubeconfig/text.js";
+import { renderKubeconfig } from "../../../cluster/kubeconfig/text.js";
 import { until } from "../../support/cluster.js";
 import { KUBECTL } from "../../support/kubectl.js";
 
@@ -63,7 +63,7 @@ describeSandboxed("a learner's kubectl", () => {
     symlinkSync(`${HOME}/maps`, path.join(source, "in"));
     cluster = await startCluster({ dnsPort: false });
     const connection = { server: `https://127.0.0.1:${cluster.port}`, ca: cluster.ca, token: cluster.token };
-    writeFileSync(path.join(source, ".kube/config"), kubeconfigText(connection));
+    writeFileSync(path.join(source, ".kube/config"), renderKubeconfig(connection));
     await cluster.apply("kind: Pod\napiVersion: v1\nmetadata: {name: web}\nspec: {containers: [{name: web, image: nginx}]}");
     await cluster.wait("pod/web", "ready");
     sandbox = await open({

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { makeCertificates } from "../../../server/auth/ca.js";
+import { generateCertificates } from "../../../server/auth/ca.js";
 import { buildOnce, run } from "../mockube.js";
 import { type Suite, startSuite } from "./player.js";
 
@@ -17,7 +17,7 @@ beforeAll(async () => {
   execFileSync(path.join(buildOnce(), "mockube"), ["envtest-assets", assets]);
   certificates = path.join(dir, "certificates");
   mkdirSync(certificates);
-  const { ca, server } = await makeCertificates(["localhost"], ["127.0.0.1"], Date.now());
+  const { ca, server } = await generateCertificates(["localhost"], ["127.0.0.1"], Date.now());
   const files = {
     "apiserver.crt": server.cert,
     "apiserver.key": server.key,

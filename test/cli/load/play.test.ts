@@ -11,7 +11,7 @@ import { watchPods } from "../../../cli/load/podwatch.js";
 import { formatSummary, LoadReport, type LoadSummary } from "../../../cli/load/report.js";
 import { describedSource, type LoadSource, type LoadTarget, recordedSource } from "../../../cli/load/source.js";
 import { type AuditEvent, type Cluster, startCluster } from "../../../cluster/index.js";
-import { type Remote, remoteServer } from "../../../cluster/remote.js";
+import { type RestTransport, createTransport } from "../../../cluster/remote.js";
 
 const { signal } = new AbortController();
 const pod = { containers: [{ name: "nginx", image: "nginx" }] };
@@ -34,7 +34,7 @@ const DESCRIPTION = {
 describe("mockube load on a cluster", () => {
   let cluster: Cluster;
   let api: ClusterApi;
-  let server: Remote;
+  let server: RestTransport;
   let target: LoadTarget;
   let folder = "";
   const events: AuditEvent[] = [];
@@ -51,7 +51,7 @@ describe("mockube load on a cluster", () => {
       audit: { policy, onEvent: (event) => events.push(event) },
     });
     api = await connect(kubeconfig, true);
-    server = remoteServer(api.access);
+    server = createTransport(api.access);
     target = { api, isCleaned: true, signal };
   });
   afterAll(async () => {
@@ -124,7 +124,7 @@ describe("mockube load on a cluster", () => {
     const config = { apiVersion: "v1", kind: "ConfigMap", data: { a: "b" } };
     const agent = { "content-type": "application/json" };
     const ask = async (method: string, route: string, body?: object, type = agent["content-type"]): Promise<void> => {
-      const answer = await server.ask(method, route, { headers: { "content-type": type }, body: JSON.stringify(body) });
+      const answer = await server.request(method, route, { headers: { "content-type": type }, body: JSON.stringify(body) });
       for await (const _ of answer);
       expect(answer.statusCode).toBeLessThan(300);
     };

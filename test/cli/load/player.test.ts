@@ -5,7 +5,7 @@ import { play } from "../../../cli/load/player.js";
 import { PodTimes } from "../../../cli/load/podtimes.js";
 import { LoadReport } from "../../../cli/load/report.js";
 import type { LoadRequest } from "../../../cli/load/request.js";
-import type { Remote } from "../../../cluster/remote.js";
+import type { RestTransport } from "../../../cluster/remote.js";
 
 const request = (object: string, more: Partial<LoadRequest> = {}): LoadRequest => ({
   at: 0,
@@ -25,7 +25,7 @@ function slowServer() {
     new Promise((resolve) =>
       open.push({ path, answer: (statusCode, text = "{}") => resolve(Object.assign(Readable.from([Buffer.from(text)]), { statusCode, headers: {} })) }),
     );
-  return { server: { ask } as unknown as Remote, open };
+  return { server: { ask } as unknown as RestTransport, open };
 }
 const turns = async (): Promise<void> => {
   for (let i = 0; i < 20; i++) await new Promise(setImmediate);
@@ -73,7 +73,7 @@ describe("sending requests", () => {
       setImmediate(() => stop.abort());
       for (; skipped < 100_000; skipped++) yield request("/a", { creates: false, follows: true });
     }
-    const server = { ask: () => Promise.reject(new Error("refused")) } as unknown as Remote;
+    const server = { ask: () => Promise.reject(new Error("refused")) } as unknown as RestTransport;
     await play(requests(), { server, report: new LoadReport(), signal: stop.signal });
     expect(skipped).toBeLessThan(100_000);
   });

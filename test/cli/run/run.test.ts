@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import { makeCertificates } from "../../../server/auth/ca.js";
+import { generateCertificates } from "../../../server/auth/ca.js";
 import { ROOT } from "../../presubmit/files.js";
 import { scratch } from "../../storage/helpers.js";
 import { until, type Wired, wire } from "../../support/cluster.js";
@@ -47,7 +47,7 @@ function run(...words: string[]): Started {
 /** Installs an operator with a ConfigMap, a certificate, a Service and a webhook for ConfigMaps with its name as label. */
 async function install(name: string, { replicas = 1, ports = undefined as number[] | undefined, isRooted = false } = {}) {
   const [port, hookPort] = ports ?? [await freePort(), await freePort()];
-  const { ca, server } = await makeCertificates([`${name}.default.svc`], [], Date.now());
+  const { ca, server } = await generateCertificates([`${name}.default.svc`], [], Date.now());
   const object = (apiVersion: string, kind: string, rest: object) => ({ apiVersion, kind, metadata: { name }, ...rest });
   const values = { PORT: port, HOOK_PORT: hookPort, CERTS: "/etc/of-operator/certs", ROOTED: isRooted ? "yes" : "" };
   const container = {

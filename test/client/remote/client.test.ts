@@ -1,14 +1,14 @@
 import { createRemoteClient, createRemoteInformers } from "../../../client/remote/index.js";
-import { remoteServer } from "../../../cluster/remote.js";
-import { makeCertificates } from "../../../server/auth/ca.js";
+import { createTransport } from "../../../cluster/remote.js";
+import { generateCertificates } from "../../../server/auth/ca.js";
 import { appOf } from "../../pipeline/world.js";
 import { describeClient, PODS } from "../contract.js";
 
 describeClient("over HTTPS", async (made) => {
-  const { ca, server: tls } = makeCertificates([], ["127.0.0.1"], Date.now());
+  const { ca, server: tls } = generateCertificates([], ["127.0.0.1"], Date.now());
   const authorities = { certificates: [], pem: "" };
   const { app } = appOf(made, { tls: { ...tls, clients: () => authorities } });
-  const server = remoteServer({ url: await app.listen({ host: "127.0.0.1", port: 0 }), ca: ca.cert, proxy: false });
+  const server = createTransport({ url: await app.listen({ host: "127.0.0.1", port: 0 }), ca: ca.cert, proxy: false });
   const informers = createRemoteInformers(server, { selections: [{ ref: PODS, isLean: true }] });
   return {
     client: createRemoteClient(server, { informers }),

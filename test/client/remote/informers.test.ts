@@ -1,7 +1,7 @@
 import { getEventListeners, once } from "node:events";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { createRemoteClient, createRemoteInformers, type RemoteInformers, type RemoteInformersOptions } from "../../../client/remote/index.js";
-import { type Remote, remoteServer } from "../../../cluster/remote.js";
+import { type RestTransport, createTransport } from "../../../cluster/remote.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import { nameOf } from "../contract.js";
 import { cut, type FakeAnswer, type FakeServer, FakeWatch, fakeServer, json, list, map, status, text } from "./fake.js";
@@ -16,14 +16,14 @@ const forever = async (_: number, signal?: AbortSignal): Promise<void> => void (
 
 describe("informers of a server that fails", () => {
   let fake: FakeServer;
-  let server: Remote;
+  let server: RestTransport;
   let informers: RemoteInformers;
   const pauses: number[] = [];
   const troubles: string[] = [];
   const seen: string[] = [];
   beforeEach(async () => {
     fake = await fakeServer();
-    server = remoteServer({ url: fake.url, proxy: false });
+    server = createTransport({ url: fake.url, proxy: false });
     for (const list of [pauses, troubles, seen]) list.length = 0;
   });
   afterEach(async () => {
@@ -132,7 +132,7 @@ describe("informers of a server that fails", () => {
     const refused = async (): Promise<void> => {
       token = "new";
     };
-    server = remoteServer({ url: fake.url, proxy: false, plugin: { issued: async () => ({ token }), refused } });
+    server = createTransport({ url: fake.url, proxy: false, plugin: { issued: async () => ({ token }), refused } });
     fake.next(list(5, [map("a", 2)]), status(401, "Unauthorized"), watch.answer);
     start();
     await told("+a2");

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { type ResourceClient, isAlreadyExists, isConflict, isNotFound } from "../../../client/index.js";
 import { createRemoteClient } from "../../../client/remote/index.js";
-import { type Remote, remoteServer } from "../../../cluster/remote.js";
+import { type RestTransport, createTransport } from "../../../cluster/remote.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import { refusal } from "../../pipeline/world.js";
 import { cut, type FakeServer, fakeServer, json, list, map, status, text } from "./fake.js";
@@ -11,13 +11,13 @@ const ROLES = { group: "rbac.authorization.k8s.io", version: "v1", resource: "cl
 
 describe("requests to a server that answers wrongly, late or not at all", () => {
   let fake: FakeServer;
-  let server: Remote;
+  let server: RestTransport;
   let maps: ResourceClient;
   const pauses: number[] = [];
   const pause = async (ms: number): Promise<void> => void pauses.push(ms);
   beforeAll(async () => {
     fake = await fakeServer();
-    server = remoteServer({ url: fake.url, proxy: false });
+    server = createTransport({ url: fake.url, proxy: false });
     maps = createRemoteClient(server, { pause }).as("anybody", "tester").resource(MAPS);
   });
   beforeEach(() => {
@@ -105,9 +105,9 @@ describe("requests to a server that answers wrongly, late or not at all", () => 
   it("time out after ten seconds if they are heartbeats", async () => {
     const timeouts: unknown[] = [];
     const client = createRemoteClient({
-      ask(method, path, options) {
-        timeouts.push(options?.patience);
-        return server.ask(method, path, options);
+      request(method, path, options) {
+        timeouts.push(options?.timeoutMs);
+        return server.request(method, path, options);
       },
     });
     const [leases, nodes] = [

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster, WaitError } from "../../../cluster/index.js";
-import { judgeOf, type WaitVerdict } from "../../../cluster/calls/conditions.js";
+import { createWaitCheck, type WaitVerdict } from "../../../cluster/calls/conditions.js";
 import { KINDS } from "../../../kinds/registry.js";
 
 const POD = { containers: [{ name: "web", image: "nginx:1.27" }] };
@@ -139,7 +139,7 @@ describe("wait, on a clock that is moved by hand", () => {
 
 describe("what can be waited for", () => {
   const judge = (kind: string, word: string, object: object): WaitVerdict =>
-    judgeOf(KINDS.find((one) => one.kind === kind)!, word)({ metadata: { generation: 2 }, ...object });
+    createWaitCheck(KINDS.find((one) => one.kind === kind)!, word)({ metadata: { generation: 2 }, ...object });
   const rolled = { observedGeneration: 2, replicas: 2, updatedReplicas: 2, readyReplicas: 2, availableReplicas: 2, updateRevision: "b", currentRevision: "b" };
   const spec = { replicas: 2 };
   it.each<[string, string, object, true | string]>([

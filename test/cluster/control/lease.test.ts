@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { createLease } from "../../../cluster/control/lease.js";
+import { createIdleLease } from "../../../cluster/control/lease.js";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 it("a lease ends when nobody has held it for its time, and only then", () => {
   const ended = vi.fn();
-  const lease = createLease(1000, ended);
+  const lease = createIdleLease(1000, ended);
   vi.advanceTimersByTime(999);
   const [first, second] = [lease.hold(), lease.hold()];
   vi.advanceTimersByTime(5000);
@@ -27,7 +27,7 @@ it("a lease ends when nobody has held it for its time, and only then", () => {
 
 it("a lease that was ended says nothing more", () => {
   const ended = vi.fn();
-  const lease = createLease(1000, ended);
+  const lease = createIdleLease(1000, ended);
   const release = lease.hold();
   lease.end();
   release();

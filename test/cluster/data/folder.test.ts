@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { LEDGER, writeFolder } from "../../../cluster/data/folder.js";
+import { EXPORT_INDEX_FILE, syncExportFolder } from "../../../cluster/data/folder.js";
 
 let folder = "";
 beforeEach(async () => {
@@ -10,7 +10,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
-const write = (files: Readonly<Record<string, string>>) => writeFolder(folder, new Map(Object.entries(files)));
+const write = (files: Readonly<Record<string, string>>) => syncExportFolder(folder, new Map(Object.entries(files)));
 const put = async (place: string, text: string): Promise<void> => {
   await mkdir(path.dirname(path.join(folder, place)), { recursive: true });
   await writeFile(path.join(folder, place), text);
@@ -18,7 +18,7 @@ const put = async (place: string, text: string): Promise<void> => {
 const files = async (): Promise<string[]> => {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true });
   return entries
-    .filter((entry) => entry.name !== LEDGER)
+    .filter((entry) => entry.name !== EXPORT_INDEX_FILE)
     .map((entry) => path.relative(folder, path.join(entry.parentPath, entry.name)))
     .sort();
 };
@@ -32,15 +32,15 @@ describe("a folder that is written again and again", () => {
   it("what is secret can be read by its owner only, also where it was there before", async () => {
     await write({ "old.yaml": "1\n", "open.yaml": "1\n" });
     const texts = new Map(["old.yaml", "new.yaml", "open.yaml"].map((place) => [place, "1\n"]));
-    await writeFolder(folder, texts, { isSecret: (place) => place !== "open.yaml" });
+    await syncExportFolder(folder, texts, { isSecret: (place) => place !== "open.yaml" });
     const modes = await Promise.all([...texts.keys()].map(async (place) => (await stat(path.join(folder, place))).mode & 0o777));
     expect(modes).toEqual([0o600, 0o600, 0o666 & ~process.umask()]);
   });
   it("what is right is not touched", async () => {
     await write({ "1.yaml": "1\n" });
-    const before = await Promise.all(["1.yaml", LEDGER].map((name) => stat(path.join(folder, name))));
+    const before = await Promise.all(["1.yaml", EXPORT_INDEX_FILE].map((name) => stat(path.join(folder, name))));
     await write({ "1.yaml": "1\n" });
-    const after = await Promise.all(["1.yaml", LEDGER].map((name) => stat(path.join(folder, name))));
+    const after = await Promise.all(["1.yaml", EXPORT_INDEX_FILE].map((name) => stat(path.join(folder, name))));
     expect(after.map(({ ino, mtimeMs }) => [ino, mtimeMs])).toEqual(before.map(({ ino, mtimeMs }) => [ino, mtimeMs]));
   });
   it("files of others stay, also those that look like ours", async () => {
@@ -72,10 +72,10 @@ describe("a folder that is written again and again", () => {
   });
   it("nothing outside is removed, whatever the list of files says", async () => {
     await put("outside.yaml", "1\n");
-    await writeFolder(path.join(folder, "in"), new Map([["a.yaml", "1\n"]]));
-    const ledger = path.join(folder, "in", LEDGER);
+    await syncExportFolder(path.join(folder, "in"), new Map([["a.yaml", "1\n"]]));
+    const ledger = path.join(folder, "in", EXPORT_INDEX_FILE);
     await writeFile(ledger, (await readFile(ledger, "utf8")).replace("a.yaml", "../outside.yaml"));
-    await writeFolder(path.join(folder, "in"), new Map());
+    await syncExportFolder(path.join(folder, "in"), new Map());
     expect(await files()).toContain("outside.yaml");
   });
 });

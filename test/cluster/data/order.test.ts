@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { isBuiltIn } from "../../../cluster/data/groups.js";
-import { inOrder } from "../../../cluster/data/order.js";
+import { sortByInstallOrder } from "../../../cluster/data/order.js";
 import { apiVersionOf } from "../../../kinds/kind.js";
 import type { OwnerReference } from "../../../kinds/object.js";
 import { KINDS } from "../../../kinds/registry.js";
@@ -35,7 +35,7 @@ describe("the order in which objects can be created", () => {
     ["an owner may be of the whole cluster", ["example.com/v1 Shop x", "v1 ConfigMap a/x < example.com/v1 Shop x"]],
     ["an owner in another version", ["example.com/v2 Shop a/x", "v1 ConfigMap a/x < example.com/v1 Shop a/x"]],
   ])("%s", (_, expected) => {
-    for (const given of [expected, expected.toReversed()]) expect(inOrder(given.map(parse)).map(({ text }) => text)).toEqual(expected);
+    for (const given of [expected, expected.toReversed()]) expect(sortByInstallOrder(given.map(parse)).map(({ text }) => text)).toEqual(expected);
   });
   it("all groups of the server are built in, and no others", () => {
     expect(KINDS.map(apiVersionOf).filter((apiVersion) => !isBuiltIn(apiVersion))).toEqual([]);
@@ -43,14 +43,14 @@ describe("the order in which objects can be created", () => {
   });
   it("those alike stay as they are", () => {
     const given = ["v1 Pod a/c", "v1 Pod a/a", "v1 Pod a/b"];
-    expect(inOrder(given.map(parse)).map(({ text }) => text)).toEqual(given);
+    expect(sortByInstallOrder(given.map(parse)).map(({ text }) => text)).toEqual(given);
   });
   it("a circle of owners loses nothing, nor do owners that are not there", () => {
     const given = ["v1 Pod a/a < v1 Pod a/b", "v1 Pod a/b < v1 Pod a/a", "v1 Pod a/c < v1 Pod a/none"];
-    expect(inOrder(given.map(parse))).toHaveLength(3);
+    expect(sortByInstallOrder(given.map(parse))).toHaveLength(3);
   });
   it("a chain of owners of any length", () => {
     const given = Array.from({ length: 20_000 }, (_, i) => parse(`v1 Pod a/${i} < v1 Pod a/${i + 1}`));
-    expect(inOrder(given).at(0)?.text).toBe("v1 Pod a/19999 < v1 Pod a/20000");
+    expect(sortByInstallOrder(given).at(0)?.text).toBe("v1 Pod a/19999 < v1 Pod a/20000");
   });
 });

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { exportTo, importInto, LEDGER, readObjects, wireTo } from "../../../cluster/data/index.js";
+import { exportTo, importInto, EXPORT_INDEX_FILE, readObjects, createJsonApiClient } from "../../../cluster/data/index.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
 
 const OBJECTS = `
@@ -64,7 +64,7 @@ data: {"10": x, "9": "yes", text: "a\\n  b\\n"}
 
 /** All files of a folder by their places, but the list of them. */
 async function filesIn(folder: string): Promise<Record<string, string>> {
-  const entries = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile() && entry.name !== LEDGER);
+  const entries = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile() && entry.name !== EXPORT_INDEX_FILE);
   const files = entries.map(({ parentPath, name }) => path.join(parentPath, name)).sort();
   return Object.fromEntries(await Promise.all(files.map(async (file) => [path.relative(folder, file), await readFile(file, "utf8")])));
 }
@@ -79,7 +79,7 @@ async function running<T>(options: ClusterOptions, use: (cluster: Cluster) => Pr
 }
 
 async function exported(cluster: Cluster, folder: string, options = {}): Promise<Record<string, string>> {
-  const wire = wireTo(cluster);
+  const wire = createJsonApiClient(cluster);
   await exportTo(folder, wire, options).finally(() => wire.close());
   return filesIn(folder);
 }
@@ -178,7 +178,7 @@ describe("objects come into a running cluster", () => {
   });
   afterAll(() => cluster.stop());
   const bring = async (text: string, namespace?: string) => {
-    const wire = wireTo(cluster);
+    const wire = createJsonApiClient(cluster);
     return importInto(wire, await readObjects(text, "a.yaml"), { namespace }).finally(() => wire.close());
   };
   const config = (name: string, more = ""): string => `{apiVersion: v1, kind: ConfigMap, metadata: {name: ${name}}${more}}\n`;

@@ -19,7 +19,7 @@ import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { copyParts } from "../../../cluster/fork/folder.js";
+import { copyPodData } from "../../../cluster/fork/folder.js";
 
 let home: string;
 beforeEach(() => {
@@ -36,18 +36,18 @@ it("copies the files of pods while those of ended pods are removed", async () =>
     const ended = Array.from({ length: 500 }, (_, i) => path.join(logs, `ended-${i}`));
     for (const file of ended) writeFileSync(file, "a");
     const removed = ended.map((file) => promisify(unlink)(file));
-    copyParts(from, to);
+    copyPodData(from, to);
     await Promise.all(removed);
     expect(readdirSync(path.join(to, "logs"))).toContain("stays");
   }
 });
 
 it("copies nothing where there is nothing, and tells of what it may not write", () => {
-  copyParts(path.join(home, "missing"), path.join(home, "copy"));
+  copyPodData(path.join(home, "missing"), path.join(home, "copy"));
   expect(readdirSync(home)).toEqual([]);
   mkdirSync(path.join(home, "from/logs"), { recursive: true });
   writeFileSync(path.join(home, "file"), "");
-  expect(() => copyParts(path.join(home, "from"), path.join(home, "file"))).toThrow(/ENOTDIR|EEXIST/);
+  expect(() => copyPodData(path.join(home, "from"), path.join(home, "file"))).toThrow(/ENOTDIR|EEXIST/);
 });
 
 it("skips named pipes and sockets, and keeps links, modes and times", async () => {
@@ -62,7 +62,7 @@ it("skips named pipes and sockets, and keeps links, modes and times", async () =
   const server = createServer().listen(from("s"));
   await once(server, "listening");
   try {
-    copyParts(path.join(home, "from"), path.join(home, "to"));
+    copyPodData(path.join(home, "from"), path.join(home, "to"));
   } finally {
     server.close();
   }
@@ -76,6 +76,6 @@ it.runIf(process.platform === "linux")("copies a file whose name is not UTF-8", 
   const [from, to] = ["from", "to"].map((name) => Buffer.concat([Buffer.from(path.join(home, name, "volumes/caf")), Buffer.of(0xe9)]));
   mkdirSync(path.join(home, "from/volumes"), { recursive: true });
   writeFileSync(from, "text");
-  copyParts(path.join(home, "from"), path.join(home, "to"));
+  copyPodData(path.join(home, "from"), path.join(home, "to"));
   expect(readFileSync(to, "utf8")).toBe("text");
 });

@@ -5,7 +5,7 @@ import type { TLSSocket } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import type { KubeObject } from "../../../kinds/object.js";
-import { type Certificates, makeCertificates } from "../../../server/auth/ca.js";
+import { type Certificates, generateCertificates } from "../../../server/auth/ca.js";
 
 const GROUP = "animals.example.com";
 const VERBS = ["deletecollection", "get", "list", "watch"];
@@ -94,7 +94,7 @@ const ask = (path: string, headers: Record<string, string> = {}, isOpen = false,
   });
 
 beforeAll(async () => {
-  certificates = await makeCertificates(
+  certificates = await generateCertificates(
     ["animals", "pod"].map((name) => `${name}.default.svc`),
     [],
     Date.now(),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { siteFor, wayFor } from "../../../cluster/ingress/match.js";
-import { tableOf } from "../../../cluster/ingress/table.js";
+import { matchHost, matchRoute } from "../../../cluster/ingress/match.js";
+import { buildRoutingTable } from "../../../cluster/ingress/table.js";
 
 type Path = readonly [type: string, path: string, service: string];
 
@@ -23,7 +23,7 @@ const fallback = (name: string) => ({ defaultBackend: { service: { name, port: {
 
 /** `service` or `service target`; "": nobody. */
 function way(all: readonly ReturnType<typeof ingress>[], host: string, path: string): string {
-  const { backend, target } = wayFor(siteFor(tableOf(all), host), path) ?? {};
+  const { backend, target } = matchRoute(matchHost(buildRoutingTable(all), host), path) ?? {};
   return [backend?.name, target].filter((part) => part !== undefined).join(" ");
 }
 
@@ -122,7 +122,7 @@ describe("Ingress: which rule is taken", () => {
   ])("proxy-body-size %s allows %d bytes", (size, bytes) => {
     const rules = { "a.example": [["Prefix", "/x", "web"]] as const };
     const all = [ingress("a", rules, fallback("rest"), size === undefined ? {} : { "proxy-body-size": size })];
-    expect(["/x", "/y"].map((path) => wayFor(siteFor(tableOf(all), "a.example"), path)?.largestBody)).toEqual([bytes, bytes]);
+    expect(["/x", "/y"].map((path) => matchRoute(matchHost(buildRoutingTable(all), "a.example"), path)?.largestBody)).toEqual([bytes, bytes]);
   });
 
   it.each([

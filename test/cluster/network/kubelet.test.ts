@@ -1,14 +1,14 @@
 import { connect as connectTls } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import type { ProgramPod } from "../../../programs/own/types.js";
+import type { ProgramContext } from "../../../programs/own/types.js";
 import { until, type Wired, wire } from "../../support/cluster.js";
 import { SpdyClient, upgrade } from "../../server/streams/spdy/client.js";
 
 let wired: Wired;
 let address: string;
 /** A pod from which the test talks to others. */
-let inside: ProgramPod;
+let inside: ProgramContext;
 const PROXY = "/api/v1/nodes/node-0/proxy";
 const pod = (name: string, container: object) => ({
   apiVersion: "v1",
@@ -18,9 +18,9 @@ const pod = (name: string, container: object) => ({
 });
 
 beforeAll(async () => {
-  const program = new Promise<ProgramPod>((resolve) => {
+  const program = new Promise<ProgramContext>((resolve) => {
     const programs = {
-      "example.com/inside": (process: ProgramPod["process"], own: ProgramPod) => {
+      "example.com/inside": (process: ProgramContext["process"], own: ProgramContext) => {
         resolve(own);
         return process.until(new Promise<number>(() => {}));
       },

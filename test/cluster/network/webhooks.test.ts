@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { makeCertificates } from "../../../server/auth/ca.js";
+import { generateCertificates } from "../../../server/auth/ca.js";
 
 const IMAGE = "registry.k8s.io/e2e-test-images/agnhost:2.63.0";
 const FOLDER = "/certificates";
@@ -56,7 +56,7 @@ const map = (name: string, ask: string, data = {}) => ({ apiVersion: "v1", kind:
 
 beforeAll(async () => {
   const names = ["hook", "convert", "shop", "plain"].map((name) => `${name}.default.svc`);
-  const { ca, server } = await makeCertificates(names, [], Date.now());
+  const { ca, server } = await generateCertificates(names, [], Date.now());
   caBundle = encoded(ca.cert);
   cluster = await startCluster({ nodes: 1, environment: "kind" });
   await cluster.apply([

@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 import { expect, it } from "vitest";
 import { createClient } from "../../../client/index.js";
-import { kubeletAccess } from "../../../cluster/nodes/access.js";
-import { Remembered } from "../../../cluster/nodes/remembered.js";
+import { createKubeletAuth } from "../../../cluster/nodes/access.js";
+import { TtlCache } from "../../../cluster/nodes/remembered.js";
 import { silentLog } from "../../../controllers/runtime/context.js";
 import type { Authenticator } from "../../../server/auth/authenticator.js";
 import { reject } from "../../../server/auth/authenticator.js";
@@ -13,7 +13,7 @@ const authenticator: Authenticator = { request: () => jane, token: (token, audie
 
 it("a kubelet asks the API server who a client is, and what it may do", async () => {
   const { services, clock, create } = await world({ authenticator });
-  const access = await kubeletAccess(createClient(services), clock, silentLog);
+  const access = await createKubeletAuth(createClient(services), clock, silentLog);
   const asks = (authorization?: string) => access.authenticator.request({ headers: { authorization }, socket: {} as Socket });
   expect(await asks("Bearer janes")).toMatchObject({ name: "jane", groups: ["readers", "system:authenticated"] });
   expect(await asks("Bearer stolen")).toBeUndefined();
@@ -41,7 +41,7 @@ it("a network error while reading the authorities adds no warning to those of th
   const { clock } = await world();
   const warnings: string[] = [];
   const log = { ...silentLog, warn: (_: object, message: string) => void warnings.push(message) };
-  const start = async (get: () => Promise<unknown>) => (await kubeletAccess({ resource: () => ({ get }) } as never, clock, log)).stop();
+  const start = async (get: () => Promise<unknown>) => (await createKubeletAuth({ resource: () => ({ get }) } as never, clock, log)).stop();
   await start(() => Promise.reject(new Error("timeout")));
   expect(warnings).toEqual([]);
   await start(async () => ({ data: { "client-ca-file": "not a certificate" } }));
@@ -50,11 +50,11 @@ it("a network error while reading the authorities adds no warning to those of th
 
 it("remembers a limited number of answers, and no failures", async () => {
   let asked = 0;
-  const known = new Remembered<number>(() => 0);
+  const known = new TtlCache<number>(() => 0);
   const ask = async (): Promise<number> => ++asked;
-  expect(await Promise.all([known.of("a", ask, 10), known.of("a", ask, 10)])).toEqual([1, 1]);
-  await expect(known.of("b", () => Promise.reject(new Error("no answer")), 10)).rejects.toThrow("no answer");
-  expect(await known.of("b", ask, 10)).toBe(2);
-  for (let i = 0; i < Remembered.MOST; i++) await known.of(String(i), ask, 10);
-  expect(await known.of("a", ask, 10)).toBe(Remembered.MOST + 3);
+  expect(await Promise.all([known.getOrLoad("a", ask, 10), known.getOrLoad("a", ask, 10)])).toEqual([1, 1]);
+  await expect(known.getOrLoad("b", () => Promise.reject(new Error("no answer")), 10)).rejects.toThrow("no answer");
+  expect(await known.getOrLoad("b", ask, 10)).toBe(2);
+  for (let i = 0; i < TtlCache.MAX_ENTRIES; i++) await known.getOrLoad(String(i), ask, 10);
+  expect(await known.getOrLoad("a", ask, 10)).toBe(TtlCache.MAX_ENTRIES + 3);
 });

@@ -13,7 +13,7 @@ import type { ResourceClient } from "../../../client/index.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { type JoinedNodes, joinCluster } from "../../../cluster/nodes/index.js";
 import { simulatedNodes } from "../../../cluster/nodes/simulated.js";
-import { type Remote, remoteServer } from "../../../cluster/remote.js";
+import { type RestTransport, createTransport } from "../../../cluster/remote.js";
 import { PODS, type Pod } from "../../../controllers/runtime/api.js";
 import { manualClock } from "../../../controllers/runtime/clock.js";
 import { silentLog } from "../../../controllers/runtime/context.js";
@@ -25,7 +25,7 @@ const clock = manualClock(Date.now());
 const warnings: string[] = [];
 let folder: string;
 let cluster: Cluster;
-let direct: Remote;
+let direct: RestTransport;
 let pods: ResourceClient<Pod>;
 let nodes: JoinedNodes;
 /** Returns true if the gateway has answered the request itself. */
@@ -45,7 +45,7 @@ const gateway = createServer({ keepAliveTimeout: 0 }, (incoming, response) => {
 beforeAll(async () => {
   folder = mkdtempSync(path.join(os.tmpdir(), "mockube-gateway-"));
   cluster = await startCluster({ controllers: false, nodes: 0, port: 0, dnsPort: false });
-  direct = remoteServer({ url: cluster.url, ca: cluster.ca, token: cluster.token, proxy: false });
+  direct = createTransport({ url: cluster.url, ca: cluster.ca, token: cluster.token, proxy: false });
   const client = createRemoteClient(direct);
   pods = client.resource<Pod>(PODS);
   await client.resource({ ...PODS, resource: "serviceaccounts" }).create("default", { metadata: { name: "app" } });

@@ -2,7 +2,7 @@ import { InvalidArgumentError } from "commander";
 import { describe, expect, it } from "vitest";
 import { taintFlag } from "../../../cli/nodes/taint.js";
 import { reachableAddress } from "../../../cluster/nodes/address.js";
-import { missingNetworks } from "../../../cluster/nodes/register.js";
+import { allocateMissingPodCIDRs } from "../../../cluster/nodes/register.js";
 import { isReal, simulatedNodes } from "../../../cluster/nodes/simulated.js";
 import type { Node } from "../../../controllers/runtime/api.js";
 import { createSubnets } from "../../../kubelet/subnets.js";
@@ -27,7 +27,7 @@ describe("the address at which the API server reaches the kubelets", () => {
 describe("the networks for pods", () => {
   const node = (podCIDR?: string): Node => ({ metadata: {}, spec: { podCIDR } });
   const choose = (wanted: readonly string[], present: Record<string, Node>) =>
-    Object.fromEntries(missingNetworks(wanted, new Map(Object.entries(present)), createSubnets()));
+    Object.fromEntries(allocateMissingPodCIDRs(wanted, new Map(Object.entries(present)), createSubnets()));
   it("follow the order of the nodes, so that all processes choose the same ones", () => {
     expect(choose(["a", "b"], {})).toEqual({ a: "10.244.0.0/24", b: "10.244.1.0/24" });
     expect(choose(["a", "b"], { a: node("10.244.0.0/24"), b: node() })).toEqual({ b: "10.244.1.0/24" });

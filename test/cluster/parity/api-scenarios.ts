@@ -1,10 +1,10 @@
 import { expect } from "vitest";
-import { makeCertificates } from "../../../server/auth/ca.js";
+import { generateCertificates } from "../../../server/auth/ca.js";
 import { until } from "../../support/cluster.js";
 import { mounting, type Scenario, serviceFor, startPod } from "./scenario.js";
 import { CORE, type Credentials, must, sh, type Target } from "./target.js";
 
-const certificates = await makeCertificates(["admission.default.svc", "conversion.default.svc"], [], Date.now());
+const certificates = await generateCertificates(["admission.default.svc", "conversion.default.svc"], [], Date.now());
 
 /** Starts one of agnhost's webhook servers behind a Service. */
 async function startWebhook(cluster: Target, name: string, command: string): Promise<void> {

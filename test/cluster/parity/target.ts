@@ -2,7 +2,7 @@
 import { request } from "node:https";
 import { text } from "node:stream/consumers";
 import { expect } from "vitest";
-import type { Calls, ThreadCluster } from "../../../cluster/index.js";
+import type { ClusterMethods, ThreadCluster } from "../../../cluster/index.js";
 import { exec } from "../../support/exec.js";
 import { agentFor, type Doc } from "../../support/http.js";
 
@@ -66,7 +66,7 @@ export async function sh(target: Target, pod: string, script: string): Promise<s
   return text;
 }
 
-export const libraryTarget = (cluster: Calls & Endpoint & Pick<ThreadCluster, "dnsPort" | "user">): Target => ({
+export const libraryTarget = (cluster: ClusterMethods & Endpoint & Pick<ThreadCluster, "dnsPort" | "user">): Target => ({
   get dnsPort() {
     return cluster.dnsPort;
   },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createInformers } from "../../../client/index.js";
-import { followPorts } from "../../../cluster/run/ports.js";
+import { watchClusterPorts } from "../../../cluster/run/ports.js";
 import { world } from "../../pipeline/world.js";
 
 const service = (name: string, port: number) => ({ metadata: { name }, spec: { ports: [{ port }] } });
@@ -8,7 +8,7 @@ const service = (name: string, port: number) => ({ metadata: { name }, spec: { p
 async function followed() {
   const made = await world();
   await made.create("services", service("a", 8080));
-  return { made, ports: followPorts(createInformers(made.services)) };
+  return { made, ports: watchClusterPorts(createInformers(made.services)) };
 }
 
 describe("the ports of a cluster, for mockube run", () => {

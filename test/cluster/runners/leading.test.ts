@@ -10,8 +10,8 @@ const THEIRS = ["/theirs", "10.96.0.1", "https://production"];
 
 describe("what a test starts finds the cluster of the test", () => {
   const before = shown() as (string | undefined)[];
-  let leadTo: typeof import("../../../cluster/runners/leading.js").leadTo;
-  let leadAway: typeof import("../../../cluster/runners/leading.js").leadAway;
+  let leadTo: typeof import("../../../cluster/runners/leading.js").pushKubeconfig;
+  let leadAway: typeof import("../../../cluster/runners/leading.js").hideUserKubeconfig;
   const set = (values: readonly (string | undefined)[]): void => {
     for (const [index, name] of NAMES.entries()) {
       if (values[index] === undefined) delete process.env[name];

@@ -1,7 +1,7 @@
 import { EventEmitter } from "node:events";
 import type { Server } from "node:http";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { createGuests } from "../../../cluster/skipping/guests.js";
+import { createClientTracker } from "../../../cluster/skipping/guests.js";
 
 const POD = "/api/v1/namespaces/default/pods/web-0";
 
@@ -9,8 +9,8 @@ afterEach(() => vi.useRealTimers());
 
 describe("who has deleted a pod", () => {
   const server = new EventEmitter();
-  const guests = createGuests(() => {});
-  guests.at(server as Server, () => true);
+  const guests = createClientTracker(() => {});
+  guests.observe(server as Server, () => true);
   /** A request that has been answered. */
   const ask = (socket: { readonly destroyed: boolean }, method: string, url: string): void => {
     const response = Object.assign(new EventEmitter(), { headersSent: true });
@@ -31,13 +31,13 @@ describe("who has deleted a pod", () => {
     const socket = { destroyed: false };
     ask(socket, "DELETE", POD);
     ask(socket, "GET", POD);
-    expect(guests.areAsking).toBe(true);
+    expect(guests.hasPendingRequests).toBe(true);
     act(socket);
-    expect(guests.areAsking).toBe(false);
+    expect(guests.hasPendingRequests).toBe(false);
   });
   it("others are not", () => {
     ask({ destroyed: false }, "DELETE", "/api/v1/namespaces/default/configmaps/a");
     ask({ destroyed: false }, "DELETE", "/api/v1/namespaces/default/pods?labelSelector=a%3Db");
-    expect(guests.areAsking).toBe(false);
+    expect(guests.hasPendingRequests).toBe(false);
   });
 });

@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, 
 import os from "node:os";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { PARTS } from "../../../cluster/fork/folder.js";
+import { POD_DATA_FOLDERS } from "../../../cluster/fork/folder.js";
 import { removeStaging, rollBackFiles, stageFiles } from "../../../cluster/snapshots/staging.js";
 import { openStore } from "../../../storage/index.js";
 
-it.each(Array.from({ length: 2 * PARTS.length + 1 }, (_, i) => i))("a swap that was interrupted after %i renames is rolled back", async (renames) => {
+it.each(Array.from({ length: 2 * POD_DATA_FOLDERS.length + 1 }, (_, i) => i))("a swap that was interrupted after %i renames is rolled back", async (renames) => {
   const home = mkdtempSync(path.join(os.tmpdir(), "staging-"));
   const store = openStore({ file: ":memory:" });
   onTestFinished(async () => {
@@ -14,15 +14,15 @@ it.each(Array.from({ length: 2 * PARTS.length + 1 }, (_, i) => i))("a swap that 
     rmSync(home, { recursive: true });
   });
   const [current, saved] = ["current", "saved"].map((name) => {
-    for (const part of PARTS) {
+    for (const part of POD_DATA_FOLDERS) {
       mkdirSync(path.join(home, name, part), { recursive: true });
       writeFileSync(path.join(home, name, part, "file"), name);
     }
     return path.join(home, name);
   });
   stageFiles(current, saved);
-  const [staging] = readdirSync(current).filter((name) => !PARTS.includes(name));
-  const steps = PARTS.flatMap((part) => [
+  const [staging] = readdirSync(current).filter((name) => !POD_DATA_FOLDERS.includes(name));
+  const steps = POD_DATA_FOLDERS.flatMap((part) => [
     [part, `${staging}/old/${part}`],
     [`${staging}/new/${part}`, part],
   ]);
@@ -30,6 +30,6 @@ it.each(Array.from({ length: 2 * PARTS.length + 1 }, (_, i) => i))("a swap that 
 
   rollBackFiles(current, store);
   await removeStaging(current, store);
-  expect(readdirSync(current)).toEqual(PARTS);
-  for (const part of PARTS) expect(readFileSync(path.join(current, part, "file"), "utf8")).toBe("current");
+  expect(readdirSync(current)).toEqual(POD_DATA_FOLDERS);
+  for (const part of POD_DATA_FOLDERS) expect(readFileSync(path.join(current, part, "file"), "utf8")).toBe("current");
 });

@@ -1,10 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { isOrphaned, ownPrefix } from "../../../cluster/temporary/owner.js";
+import { isOrphaned, processPrefix } from "../../../cluster/temporary/owner.js";
 
 describe("whose a temporary folder is", () => {
   const { pid: ended } = spawnSync(process.execPath, ["--version"]);
-  const named = (pid: number | string): string => `${ownPrefix().replace(String(process.pid), String(pid))}aB3xYz`;
+  const named = (pid: number | string): string => `${processPrefix().replace(String(process.pid), String(pid))}aB3xYz`;
   it.each<[name: string, orphaned: boolean, why: string]>([
     [named(ended), true, "its process has ended"],
     [named(process.pid), false, "its process is here"],

@@ -19,9 +19,9 @@ describe("the folders of forks", () => {
   it("are made when something is put into them, and go with the fork; nothing is left when the last cluster ends", async () => {
     // a module of its own: clusters of other tests have folders in the one that all share
     const own: typeof import("../../../cluster/temporary/index.js") = await import(`../../../cluster/temporary/index.js?${Date.now()}`);
-    const { removeFolder, temporaryFolder, temporaryPlace } = own;
+    const { removeFolder, temporaryFolder, reserveTempPath } = own;
     const origin = temporaryFolder();
-    const [used, unused] = [temporaryPlace(), temporaryPlace()];
+    const [used, unused] = [reserveTempPath(), reserveTempPath()];
     expect([existsSync(used), existsSync(unused)]).toEqual([false, false]);
     mkdirSync(path.join(used, "logs"), { recursive: true });
     writeFileSync(path.join(used, "logs", "0.log"), "hello");
@@ -33,7 +33,7 @@ describe("the folders of forks", () => {
     await removeFolder(origin);
     expect(readdirSync(folder)).toEqual([]);
     // where the origin has a folder of its own, forks may be all there is
-    const last = temporaryPlace();
+    const last = reserveTempPath();
     mkdirSync(last, { recursive: true });
     await removeFolder(last);
     expect(readdirSync(folder)).toEqual([]);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { cronJobController } from "../../../controllers/cronjob/index.js";
-import { decide, jobOf, findJobsOverLimit, ScheduleFault, untilNext } from "../../../controllers/cronjob/plan.js";
+import { decide, jobOf, findJobsOverLimit, UnschedulableError, untilNext } from "../../../controllers/cronjob/plan.js";
 import type { CronJob, Job } from "../../../controllers/runtime/api.js";
 import { timestamp } from "../../../controllers/runtime/time.js";
 import { parseSchedule } from "../../../kinds/batch/cronjob/schedule.js";
@@ -42,7 +42,7 @@ describe("cronjob: what is due", () => {
   });
   it("a day that never comes is a fault, and nothing to wait for", () => {
     const never = parseSchedule("0 0 31 2 *");
-    expect(() => decide(made(), {}, never, T0)).toThrow(ScheduleFault);
+    expect(() => decide(made(), {}, never, T0)).toThrow(UnschedulableError);
     expect(untilNext(made(), {}, never, T0)).toBe(Number.POSITIVE_INFINITY);
   });
   it("@every counts from the last start", () => {

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { createClient, createInformers } from "../../../client/index.js";
 import { customResourceDefinitionController } from "../../../controllers/customresourcedefinition/index.js";
-import { createContext, silentLog } from "../../../controllers/runtime/context.js";
+import { createControllerContext, silentLog } from "../../../controllers/runtime/context.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import { type World, world } from "../../pipeline/world.js";
 
@@ -27,7 +27,7 @@ describe("the controller of definitions", () => {
     const made: World = await world();
     const { services, clock } = made;
     const informers = createInformers(services);
-    const context = createContext({ client: createClient(services), informers, clock, log: silentLog, random: services.random });
+    const context = createControllerContext({ client: createClient(services), informers, clock, log: silentLog, random: services.random });
     const running = customResourceDefinitionController.start(context);
     stops.push(
       () => running.stop(),

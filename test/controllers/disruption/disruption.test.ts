@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { disruptionController } from "../../../controllers/disruption/index.js";
 import { asksControllers, disrupted, expectation, healthy, getDisruptionTimeout, statusOf } from "../../../controllers/disruption/plan.js";
-import { selectorText } from "../../../controllers/runtime/selectortext.js";
+import { formatLabelSelectorAsGo } from "../../../controllers/runtime/selectortext.js";
 import type { Pod, PodDisruptionBudget } from "../../../controllers/runtime/api.js";
 import { timestamp } from "../../../controllers/runtime/time.js";
 import type { KubeObject } from "../../../kinds/object.js";
@@ -74,8 +74,8 @@ describe("disruption: how many there should be", () => {
     [{ status: "True", reason: "TerminationByKubelet", lastTransitionTime: timestamp(NOW) }, undefined],
   ])("a claim to be disrupted: %j", (condition, wait) => expect(getDisruptionTimeout(pod("a", { condition }), NOW)).toBe(wait));
   it("selectors in Events read as Go prints them", () => {
-    expect(selectorText(undefined)).toBe("nil");
-    expect(selectorText({ matchLabels: { b: "2", a: "1" }, matchExpressions: [{ key: "k", operator: "In", values: ["x", "y"] }] })).toBe(
+    expect(formatLabelSelectorAsGo(undefined)).toBe("nil");
+    expect(formatLabelSelectorAsGo({ matchLabels: { b: "2", a: "1" }, matchExpressions: [{ key: "k", operator: "In", values: ["x", "y"] }] })).toBe(
       "&LabelSelector{MatchLabels:map[string]string{a: 1,b: 2,},MatchExpressions:[]LabelSelectorRequirement{LabelSelectorRequirement{Key:k,Operator:In,Values:[x y],},},}",
     );
   });

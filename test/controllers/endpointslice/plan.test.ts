@@ -3,7 +3,7 @@ import { planMirror } from "../../../controllers/endpointslice/mirrorplan.js";
 import { planSlices, podEndpoint, podPorts } from "../../../controllers/endpointslice/plan.js";
 import type { EndpointSlice } from "../../../controllers/endpointslice/slices.js";
 import { dumpSlicePort, dumpSubset, dumpSubsetPort, fnv128a } from "../../../controllers/runtime/endpoints/hash.js";
-import { TriggerTimes } from "../../../controllers/runtime/endpoints/pods.js";
+import { TriggerTimeTracker } from "../../../controllers/runtime/endpoints/pods.js";
 import type { KubeObject } from "../../../kinds/object.js";
 
 const service = (spec: object = {}, meta: object = {}): KubeObject => ({
@@ -204,7 +204,7 @@ describe("endpoint slices: hints by distribution", () => {
 
 describe("endpoint slices: what set it off", () => {
   it("is the service at first, then the least of what moved, then nothing", () => {
-    const times = new TriggerTimes();
+    const times = new TriggerTimeTracker();
     expect(times.next("d/s", service(), [pod("a")])).toBe("2025-01-01T00:00:00Z");
     expect(times.next("d/s", service(), [pod("a"), pod("b", { since: "2025-01-01T00:00:09Z" })])).toBe("2025-01-01T00:00:09Z");
     expect(times.next("d/s", service(), [pod("a"), pod("b", { since: "2025-01-01T00:00:09Z" })])).toBeUndefined();

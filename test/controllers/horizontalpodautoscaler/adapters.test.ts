@@ -2,7 +2,7 @@ import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { type Cluster, manualClock, startCluster } from "../../../cluster/index.js";
-import { type Certificates, makeCertificates } from "../../../server/auth/ca.js";
+import { type Certificates, generateCertificates } from "../../../server/auth/ca.js";
 
 const [CUSTOM, EXTERNAL] = ["custom.metrics.k8s.io", "external.metrics.k8s.io"];
 const clock = manualClock(Date.UTC(2030, 0, 1));
@@ -39,7 +39,7 @@ const api = (group: string, version: string, versionPriority: number, caBundle: 
 });
 
 beforeAll(async () => {
-  const certificates = await makeCertificates(["adapter.default.svc"], [], Date.now());
+  const certificates = await generateCertificates(["adapter.default.svc"], [], Date.now());
   server = await adapter(certificates);
   const services = { "adapter.default": `127.0.0.1:${(server.address() as AddressInfo).port}` };
   cluster = await startCluster({ clock, services, nodes: 1, dnsPort: false, environment: "none" });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { notServed } from "../../../controllers/horizontalpodautoscaler/adapted.js";
-import { selectorText } from "../../../controllers/runtime/selectortext.js";
+import { formatLabelSelectorAsGo } from "../../../controllers/runtime/selectortext.js";
 import { metricProposal } from "../../../controllers/horizontalpodautoscaler/metrics.js";
 import { type Autoscaler, plan, planAfterRescale, planWithoutScale } from "../../../controllers/horizontalpodautoscaler/plan.js";
 import type { MetricSpec } from "../../../kinds/schema/api/autoscaling.v2.js";
@@ -148,8 +148,8 @@ describe("horizontal pod autoscaler: metrics nobody serves", () => {
   });
 
   it("prints selectors as Go does", () => {
-    expect(selectorText(undefined)).toBe("nil");
-    expect(selectorText({ matchExpressions: [{ key: "k", operator: "In", values: ["a", "b"] }] })).toBe(
+    expect(formatLabelSelectorAsGo(undefined)).toBe("nil");
+    expect(formatLabelSelectorAsGo({ matchExpressions: [{ key: "k", operator: "In", values: ["a", "b"] }] })).toBe(
       "&LabelSelector{MatchLabels:map[string]string{},MatchExpressions:[]LabelSelectorRequirement{LabelSelectorRequirement{Key:k,Operator:In,Values:[a b],},},}",
     );
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { claimFrom, FINALIZER, isDone, planClaim, reservation } from "../../../controllers/resourceclaim/plan.js";
 import type { Pod } from "../../../controllers/runtime/api.js";
-import { claimNamesOf, type ResourceClaim, type ResourceClaimTemplate, referenceOf } from "../../../controllers/runtime/resourceclaims.js";
+import { podClaimNames, type ResourceClaim, type ResourceClaimTemplate, resolvePodClaim } from "../../../controllers/runtime/resourceclaims.js";
 
 const pod = (more: object = {}, meta: object = {}): Pod =>
   ({ metadata: { name: "p", namespace: "n", uid: "u1", ...meta }, spec: { containers: [] }, ...more }) as unknown as Pod;
@@ -20,7 +20,7 @@ describe("resource claims: which claim a pod means", () => {
     ["made", status([{ name: "gpu", resourceClaimName: "p-gpu-x" }]), { name: "gpu", resourceClaimTemplateName: "t" }, { name: "p-gpu-x", own: true }],
     ["found needless", status([{ name: "gpu" }]), { name: "gpu", resourceClaimTemplateName: "t" }, "unneeded"],
   ])("%s", (_, of, entry, reference) => {
-    expect(referenceOf(of, entry)).toEqual(reference);
+    expect(resolvePodClaim(of, entry)).toEqual(reference);
   });
 
   it("all that are known", () => {
@@ -31,7 +31,7 @@ describe("resource claims: which claim a pod means", () => {
         { name: "b", resourceClaimTemplateName: "t" },
       ],
     };
-    expect(claimNamesOf(pod({ spec }))).toEqual(["x"]);
+    expect(podClaimNames(pod({ spec }))).toEqual(["x"]);
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { byLeastLoss } from "../../../controllers/runtime/activepods.js";
+import { sortPodsForDeletion } from "../../../controllers/runtime/activepods.js";
 import type { Pod } from "../../../controllers/runtime/api.js";
 
 interface Made {
@@ -30,7 +30,7 @@ describe("controllers: pods that are the least loss", () => {
     ["young", { created: "2024-01-02T00:00:00Z" }, {}],
   ])("%s first", (_, first, second) => {
     const pods = [pod("b", second), pod("a", first)];
-    expect(byLeastLoss(pods).map((p) => p.metadata.name)).toEqual(["a", "b"]);
-    expect(byLeastLoss(pods.reverse()).map((p) => p.metadata.name)).toEqual(["a", "b"]);
+    expect(sortPodsForDeletion(pods).map((p) => p.metadata.name)).toEqual(["a", "b"]);
+    expect(sortPodsForDeletion(pods.reverse()).map((p) => p.metadata.name)).toEqual(["a", "b"]);
   });
 });

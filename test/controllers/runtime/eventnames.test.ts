@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { manualClock, startCluster } from "../../../cluster/index.js";
-import { createContext, silentLog } from "../../../controllers/runtime/context.js";
-import { createSeriesEvents } from "../../../controllers/runtime/seriesevents.js";
+import { createControllerContext, silentLog } from "../../../controllers/runtime/context.js";
+import { createEventSeriesRecorder } from "../../../controllers/runtime/seriesevents.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import { FakeCluster } from "../support/fake.js";
 
@@ -9,16 +9,16 @@ const pod: KubeObject = { apiVersion: "v1", kind: "Pod", metadata: { name: "web-
 
 /** The cluster's control plane, started again at the time at which it stopped. */
 const restarted = ({ context: { client, informers, activity }, clock }: FakeCluster) =>
-  createContext({ client, informers, clock, activity, log: silentLog, random: () => 0 });
+  createControllerContext({ client, informers, clock, activity, log: silentLog, random: () => 0 });
 
 describe("events: no two have one name", () => {
   it("in one millisecond, whoever writes them", async () => {
     const cluster = new FakeCluster();
     const { context } = cluster;
-    createSeriesEvents(context, context.client, "default-scheduler")(pod, "Normal", "Scheduled", "Binding", "assigned");
+    createEventSeriesRecorder(context, context.client, "default-scheduler")(pod, "Normal", "Scheduled", "Binding", "assigned");
     context.recorder("kubelet", "node-0").event(pod, "Warning", "FailedMount", "not there");
     context.recorder("kubelet", "node-1").event(pod, "Normal", "Pulled", "there");
-    createSeriesEvents(context, context.client, "other")(pod, "Normal", "Seen", "Seeing", "seen");
+    createEventSeriesRecorder(context, context.client, "other")(pod, "Normal", "Seen", "Seeing", "seen");
     await cluster.settle();
     expect(cluster.events("web-0")).toEqual(["Normal Scheduled assigned", "Warning FailedMount not there", "Normal Pulled there", "Normal Seen seen"]);
     const first = BigInt(cluster.clock.now()) * 1_000_000n;
@@ -28,11 +28,11 @@ describe("events: no two have one name", () => {
   it("after a restart, while the clock stands still: what was written keeps its own, and counts go to the right one", async () => {
     const cluster = new FakeCluster();
     cluster.context.recorder("kubelet").event(pod, "Normal", "Old", "from before");
-    createSeriesEvents(cluster.context, cluster.context.client, "default-scheduler")(pod, "Normal", "Older", "Binding", "from before");
+    createEventSeriesRecorder(cluster.context, cluster.context.client, "default-scheduler")(pod, "Normal", "Older", "Binding", "from before");
     await cluster.settle();
     const context = restarted(cluster);
     const recorder = context.recorder("kubelet");
-    const series = createSeriesEvents(context, context.client, "default-scheduler");
+    const series = createEventSeriesRecorder(context, context.client, "default-scheduler");
     for (let i = 0; i < 2; i++) {
       recorder.event(pod, "Warning", "FailedMount", "not there");
       series(pod, "Warning", "FailedScheduling", "Scheduling", "no room");

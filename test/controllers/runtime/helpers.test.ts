@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { addControllerIndex, claim, orphans, ownedBy } from "../../../controllers/runtime/adoption.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../../../controllers/runtime/adoption.js";
 import { PODS, type Pod } from "../../../controllers/runtime/api.js";
 import { canonicalJson, fnv1, fnv1a } from "../../../controllers/runtime/hash.js";
 import { safeEncode } from "../../../controllers/runtime/names.js";
@@ -72,7 +72,7 @@ describe("controller runtime: adoption", () => {
     pod("strayed", { app: "b" }, { ownerReferences: [ref("owner")] });
     pod("other", { app: "a" }, { ownerReferences: [ref("someone")] });
     pod("leaving", { app: "a" }, { deletionTimestamp: "2024-01-01T00:00:00Z" });
-    const claimed = await claim({
+    const claimed = await claimObjects({
       owner,
       gvk: GVK,
       kind: "Pod",

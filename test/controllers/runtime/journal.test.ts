@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { manualClock } from "../../../controllers/runtime/clock.js";
 import { createJournal, MAX_STATEMENTS, type NamedObject, type DecisionStatement } from "../../../controllers/runtime/journal.js";
-import { quoted, say } from "../../../controllers/runtime/phrase.js";
+import { verbatim, say } from "../../../controllers/runtime/phrase.js";
 
 const pod = (name: string): NamedObject => ({ kind: "Pod", namespace: "default", name });
-const held = (name: string, because = "web-0 is not Ready"): DecisionStatement => ({ about: pod(name), state: say`is not created`, because: quoted(because) });
+const held = (name: string, because = "web-0 is not Ready"): DecisionStatement => ({ about: pod(name), state: say`is not created`, because: verbatim(because) });
 
 describe("the journal", () => {
   it("keeps what the last look has stated, and since when it holds", () => {
@@ -22,7 +22,7 @@ describe("the journal", () => {
     expect(journal.about(pod("web-2"))).toMatchObject([{ since: 5_000 }]);
     clock.advance(1_000);
     notes.state("default/web", [held("web-1", "web-0 is terminating")]);
-    expect(journal.about(of)).toMatchObject([{ because: quoted("web-0 is terminating"), since: 6_000 }]);
+    expect(journal.about(of)).toMatchObject([{ because: verbatim("web-0 is terminating"), since: 6_000 }]);
     notes.state("default/web");
     expect([...journal.about(of), ...journal.about(pod("web-1"))]).toEqual([]);
   });

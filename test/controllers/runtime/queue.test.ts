@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { createActivity } from "../../../controllers/runtime/activity.js";
 import { manualClock } from "../../../controllers/runtime/clock.js";
 import { silentLog } from "../../../controllers/runtime/context.js";
-import { createQueue } from "../../../controllers/runtime/queue.js";
-import { slowStart } from "../../../controllers/runtime/slowstart.js";
+import { createWorkQueue } from "../../../controllers/runtime/queue.js";
+import { slowStartBatch } from "../../../controllers/runtime/slowstart.js";
 
 const setup = () => ({ clock: manualClock(1_000_000), activity: createActivity(), log: silentLog });
 
@@ -12,7 +12,7 @@ describe("controller runtime: queue", () => {
     const ctx = setup();
     const log: string[] = [];
     let release: () => void = () => {};
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "q",
       workers: 4,
       reconcile: async (key) => {
@@ -40,7 +40,7 @@ describe("controller runtime: queue", () => {
     let isOld = true;
     const ctx = { ...setup(), isOldWork: () => isOld };
     const log: string[] = [];
-    const queue = createQueue(ctx, { name: "q", reconcile: async (key) => void log.push(key) });
+    const queue = createWorkQueue(ctx, { name: "q", reconcile: async (key) => void log.push(key) });
     for (const key of ["a", "b", "c", "c"]) queue.add(key);
     isOld = false;
     for (const key of ["new", "b"]) queue.add(key);
@@ -58,8 +58,8 @@ describe("controller runtime: queue", () => {
     const ctx = setup();
     const log: string[] = [];
     let release: () => void = () => {};
-    const hasty = createQueue(ctx, { name: "hasty", reconcile: () => new Promise<void>((resolve) => (release = resolve)) });
-    const patient = ["p", "q"].map((name) => createQueue(ctx, { name, patienceMs: 60_000, reconcile: async (key) => void log.push(name + key) }));
+    const hasty = createWorkQueue(ctx, { name: "hasty", reconcile: () => new Promise<void>((resolve) => (release = resolve)) });
+    const patient = ["p", "q"].map((name) => createWorkQueue(ctx, { name, batchDelayMs: 60_000, reconcile: async (key) => void log.push(name + key) }));
     hasty.add("x");
     for (const queue of patient) queue.add("1");
     for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
@@ -82,7 +82,7 @@ describe("controller runtime: queue", () => {
     ctx.activity.begin();
     await new Promise<void>((resolve) => {
       const reconcile = async (key: string): Promise<void> => void (done.push(key) === 3 && resolve());
-      const queue = createQueue(ctx, { name: "p", patienceMs: 60_000, patient, reconcile });
+      const queue = createWorkQueue(ctx, { name: "p", batchDelayMs: 60_000, canDelay: patient, reconcile });
       for (const key of ["a", "b", "urgent"]) queue.add(key);
     });
     ctx.activity.end();
@@ -94,7 +94,7 @@ describe("controller runtime: queue", () => {
     const ctx = setup();
     const done: string[] = [];
     const sizeOf = (key: string): number => (key === "large" ? 2_000_000 : 499);
-    const queue = createQueue(ctx, { name: "q", patienceMs, patient: () => false, sizeOf, reconcile: async (key) => void done.push(key) });
+    const queue = createWorkQueue(ctx, { name: "q", batchDelayMs: patienceMs, canDelay: () => false, sizeOf, reconcile: async (key) => void done.push(key) });
     ctx.activity.begin();
     for (const key of ["large", "small", "large"]) queue.add(key);
     for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
@@ -111,7 +111,7 @@ describe("controller runtime: queue", () => {
   it("begins little in each turn while the API server is behind", async () => {
     let isBehind = true;
     let begun = 0;
-    const queue = createQueue({ ...setup(), isBehind: () => isBehind }, { name: "q", workers: 20, reconcile: () => new Promise(() => begun++) });
+    const queue = createWorkQueue({ ...setup(), isBehind: () => isBehind }, { name: "q", workers: 20, reconcile: () => new Promise(() => begun++) });
     for (let i = 0; i < 10; i++) queue.add(`k${i}`);
     await new Promise(setImmediate);
     expect(begun).toBe(2);
@@ -124,7 +124,7 @@ describe("controller runtime: queue", () => {
     const ctx = setup();
     ctx.activity.begin();
     await new Promise<void>((resolve) => {
-      const queue = createQueue(ctx, { name: "p", patienceMs: 1, reconcile: async () => resolve() });
+      const queue = createWorkQueue(ctx, { name: "p", batchDelayMs: 1, reconcile: async () => resolve() });
       queue.add("1");
     });
     ctx.activity.end();
@@ -135,7 +135,7 @@ describe("controller runtime: queue", () => {
     const ctx = setup();
     let now = 0;
     let most = 0;
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "q",
       workers: 3,
       reconcile: async () => {
@@ -153,7 +153,7 @@ describe("controller runtime: queue", () => {
     const ctx = setup();
     const at: number[] = [];
     let failing = true;
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "q",
       reconcile: async () => {
         at.push(ctx.clock.now() - 1_000_000);
@@ -181,7 +181,7 @@ describe("controller runtime: queue", () => {
     [1000, 1000],
   ])("with the longest wait %s, it retries after at most %i ms", async (longestRetryMs, wanted) => {
     const ctx = { ...setup(), longestRetryMs };
-    const queue = createQueue(ctx, { name: "q", reconcile: () => Promise.reject(new Error("no")) });
+    const queue = createWorkQueue(ctx, { name: "q", reconcile: () => Promise.reject(new Error("no")) });
     queue.add("k");
     let last = 0;
     for (let i = 0; i < 20; i++) {
@@ -195,7 +195,7 @@ describe("controller runtime: queue", () => {
   it("adds later, at the earliest time asked for, and not after stop", async () => {
     const ctx = setup();
     const at: number[] = [];
-    const queue = createQueue(ctx, {
+    const queue = createWorkQueue(ctx, {
       name: "q",
       reconcile: async () => {
         at.push(ctx.clock.now() - 1_000_000);
@@ -226,7 +226,7 @@ describe("controller runtime: queue", () => {
 describe("what a queue does later", () => {
   it("is wanted as soon as somebody waits for it, and does not come later for that", () => {
     const ctx = setup();
-    const queue = createQueue(ctx, { name: "q", reconcile: async () => {} });
+    const queue = createWorkQueue(ctx, { name: "q", reconcile: async () => {} });
     queue.addAfter("a", 10, "periodic");
     expect(ctx.clock.wanted()).toBeUndefined();
     queue.addAfter("a", 20, "scheduled");
@@ -258,7 +258,7 @@ describe("controller runtime: manual clock", () => {
 describe("controller runtime: slow start", () => {
   it("doubles its batches and stops after the first that fails", async () => {
     const started: number[] = [];
-    const { successes, errors } = await slowStart(20, async (i) => {
+    const { successes, errors } = await slowStartBatch(20, async (i) => {
       started.push(i);
       if (i === 4) throw new Error("quota");
     });

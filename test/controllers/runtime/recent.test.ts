@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { digest, Recent } from "../../../controllers/runtime/recent.js";
+import { digest, DigestLruCache } from "../../../controllers/runtime/recent.js";
 
 describe("controller runtime: what is remembered of Events", () => {
   it("is what a map would remember that forgets what was used least recently", () => {
-    const recent = new Recent<string>(64);
+    const recent = new DigestLruCache<string>(64);
     const map = new Map<number, { time: number; value: string }>();
     let seed = 5;
     for (let i = 0; i < 20_000; i++) {

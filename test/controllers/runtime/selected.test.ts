@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from "vitest";
 import { createInformers } from "../../../client/index.js";
 import type { KubeObject } from "../../../controllers/runtime/api.js";
-import { indexBySelector, selectedIn } from "../../../controllers/runtime/selected.js";
+import { indexBySelector, listByLabels } from "../../../controllers/runtime/selected.js";
 import { world } from "../../pipeline/world.js";
 
 type Labels = Record<string, string>;
@@ -20,21 +20,21 @@ describe("objects by their labels", () => {
     const { made, maps } = await labelled({ c: { app: "web", tier: "a" }, b: { app: "db", tier: "a" }, a: { app: "web", tier: "a" }, d: { tier: "a" } });
     const wanted = { tier: "a", app: "web" };
     const matches = vi.fn(hasAll(wanted));
-    expect(namesOf(selectedIn(maps, "default", wanted, matches))).toEqual(["a", "c"]);
+    expect(namesOf(listByLabels(maps, "default", wanted, matches))).toEqual(["a", "c"]);
     expect(matches).toHaveBeenCalledTimes(2);
     await made.patch("configmaps/b", { metadata: { labels: { app: "web" } } });
     await made.patch("configmaps/c", { metadata: { labels: { app: null } } });
-    expect(namesOf(selectedIn(maps, "default", wanted, matches))).toEqual(["a", "b"]);
-    expect(selectedIn(maps, "kube-system", wanted, matches)).toEqual([]);
+    expect(namesOf(listByLabels(maps, "default", wanted, matches))).toEqual(["a", "b"]);
+    expect(listByLabels(maps, "kube-system", wanted, matches)).toEqual([]);
   });
 
   it("are found without labels, and by more keys than there can be indexes", async () => {
     const keys = Array.from({ length: 20 }, (_, i) => `key-${i}`);
     const { maps } = await labelled(Object.fromEntries(keys.map((key) => [key, { [key]: "" }])));
     const addIndex = vi.spyOn(maps, "addIndex");
-    expect(keys.flatMap((key) => namesOf(selectedIn(maps, "default", { [key]: "" }, hasAll({ [key]: "" }))))).toEqual(keys);
+    expect(keys.flatMap((key) => namesOf(listByLabels(maps, "default", { [key]: "" }, hasAll({ [key]: "" }))))).toEqual(keys);
     expect(addIndex).toHaveBeenCalledTimes(16);
-    expect(selectedIn(maps, "default", undefined, () => true)).toHaveLength(20);
+    expect(listByLabels(maps, "default", undefined, () => true)).toHaveLength(20);
   });
 
   it("are the other way to the selectors that may match them", async () => {

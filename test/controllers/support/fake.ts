@@ -15,9 +15,9 @@ import type {
 } from "../../../client/client.js";
 import { createActivity } from "../../../controllers/runtime/activity.js";
 import { type ManualClock, manualClock } from "../../../controllers/runtime/clock.js";
-import { createContext, silentLog } from "../../../controllers/runtime/context.js";
+import { createControllerContext, silentLog } from "../../../controllers/runtime/context.js";
 import { timestamp } from "../../../controllers/runtime/time.js";
-import type { Activity, Controller, ControllerContext } from "../../../controllers/runtime/types.js";
+import type { ActivityTracker, Controller, ControllerContext } from "../../../controllers/runtime/types.js";
 import type { KubeObject, OwnerReference } from "../../../kinds/object.js";
 import { ApiError, alreadyExists, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../../../server/errors.js";
 import { generateName } from "../../../server/pipeline/names.js";
@@ -129,7 +129,7 @@ function merge(target: Record<string, unknown>, patch: Record<string, unknown>):
 
 export class FakeCluster {
   readonly clock: ManualClock = manualClock(Date.UTC(2024, 0, 1));
-  readonly activity: Activity = createActivity();
+  readonly activity: ActivityTracker = createActivity();
   readonly calls: Call[] = [];
   /** Set to make a call fail: return the error to throw. */
   fail: (call: Call, object?: KubeObject) => Error | undefined = () => undefined;
@@ -141,7 +141,7 @@ export class FakeCluster {
   constructor() {
     const client = this.client();
     const informers: Informers = { informer: <T extends KubeObject>(ref: ResourceRef) => this.table(ref.resource) as unknown as Informer<T>, stop() {} };
-    this.context = createContext({ client, informers, clock: this.clock, log: silentLog, random: () => this.random(), activity: this.activity });
+    this.context = createControllerContext({ client, informers, clock: this.clock, log: silentLog, random: () => this.random(), activity: this.activity });
   }
 
   random(): number {

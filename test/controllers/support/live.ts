@@ -1,6 +1,6 @@
 /** Controllers over the real pipeline: what a story writes passes admission, strategy and validation, as in a cluster. */
 import { createClient, createInformers } from "../../../client/index.js";
-import { createContext, silentLog } from "../../../controllers/runtime/context.js";
+import { createControllerContext, silentLog } from "../../../controllers/runtime/context.js";
 import type { Controller } from "../../../controllers/runtime/types.js";
 import { type World, world } from "../../pipeline/world.js";
 
@@ -15,7 +15,7 @@ export async function live(...controllers: readonly Controller[]): Promise<Live>
   const made = await world();
   const { services, clock } = made;
   const informers = createInformers(services);
-  const context = createContext({ client: createClient(services), informers, clock, log: silentLog, random: () => services.random() });
+  const context = createControllerContext({ client: createClient(services), informers, clock, log: silentLog, random: () => services.random() });
   const running = controllers.map((controller) => controller.start(context));
   return {
     ...made,

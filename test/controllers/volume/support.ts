@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { Client, Informer, InformerHandler, Informers, ResourceClient, ResourceRef } from "../../../client/client.js";
 import { createActivity } from "../../../controllers/runtime/activity.js";
 import { type ManualClock, manualClock } from "../../../controllers/runtime/clock.js";
-import { createContext, silentLog } from "../../../controllers/runtime/context.js";
+import { createControllerContext, silentLog } from "../../../controllers/runtime/context.js";
 import type { Controller, ControllerContext, RunningController } from "../../../controllers/runtime/types.js";
 import type { KubeObject } from "../../../kinds/object.js";
 import { alreadyExists, notFound } from "../../../server/errors.js";
@@ -68,7 +68,7 @@ export class Cluster {
       resource: <T extends KubeObject>(ref: ResourceRef) => this.resource(ref.resource) as unknown as ResourceClient<T>,
     };
     const informers: Informers = { informer: <T extends KubeObject>(ref: ResourceRef) => this.table(ref.resource) as unknown as Informer<T>, stop() {} };
-    this.context = createContext({ client, informers, clock: this.clock, log: silentLog, random: () => 0.5, activity: this.activity });
+    this.context = createControllerContext({ client, informers, clock: this.clock, log: silentLog, random: () => 0.5, activity: this.activity });
   }
 
   start(...controllers: Controller[]): void {

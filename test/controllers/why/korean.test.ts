@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createJournal } from "../../../controllers/runtime/journal.js";
 import { manualClock } from "../../../controllers/runtime/clock.js";
-import { type Phrase, quoted, say } from "../../../controllers/runtime/phrase.js";
+import { type Phrase, verbatim, say } from "../../../controllers/runtime/phrase.js";
 import { explain } from "../../../controllers/why/explain.js";
 import { inKorean } from "../../../controllers/why/korean.js";
 import { KOREAN } from "../../../controllers/why/koreanphrases.js";
@@ -58,7 +58,7 @@ describe("reasons in Korean", () => {
     [say`${"web-2"} is not Ready`, "web-2가 준비되지 않았습니다"],
     [say`${"db"} is not Ready`, "db이(가) 준비되지 않았습니다"],
     [say`${say`container`} is in ${"CrashLoopBackOff"}`, "컨테이너가 CrashLoopBackOff 상태입니다"],
-    [quoted('pods "a" not found'), 'pods "a" not found'],
+    [verbatim('pods "a" not found'), 'pods "a" not found'],
   ])("%#: %s", (phrase, korean) => expect(inKorean(phrase)).toBe(korean));
 
   it("follow the same chain as in English", () => {

@@ -5,7 +5,7 @@ import { danglingCondition } from "../../../kinds/flowcontrol/dangling.js";
 import { flowSchema } from "../../../kinds/flowcontrol/flowschema/index.js";
 import { priorityLevelConfiguration } from "../../../kinds/flowcontrol/prioritylevelconfiguration/index.js";
 import type { KubeObject } from "../../../kinds/object.js";
-import { tableOf } from "../../../server/http/table.js";
+import { toTable } from "../../../server/http/table.js";
 import { cells, made, onCreate } from "../support.js";
 
 describe("FlowSchema", () => {
@@ -97,7 +97,7 @@ describe("FlowSchema", () => {
     const objects = ["b", "a", "c"].map((name, i) =>
       made(flowSchema, { spec: { priorityLevelConfiguration: { name: "p" }, matchingPrecedence: i < 2 ? 9 : 2 } }, { name }),
     );
-    const { rows } = tableOf(flowSchema, objects, {}, { now: 0, includeObject: "None", version: "v1" }) as { rows: { cells: unknown[] }[] };
+    const { rows } = toTable(flowSchema, objects, {}, { now: 0, includeObject: "None", version: "v1" }) as { rows: { cells: unknown[] }[] };
     expect(rows.map((row) => row.cells[0])).toEqual(["c", "a", "b"]);
     expect(cells(flowSchema, { spec: { priorityLevelConfiguration: { name: "p" } } })).toEqual(["x", "p", 1000, "<none>", "4m", "?"]);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { defaultPolicy, type PodSecuritySettings, settingsFault } from "../../../kinds/podsecurity/settings.js";
+import { defaultPolicy, type PodSecuritySettings, validatePodSecuritySettings } from "../../../kinds/podsecurity/settings.js";
 import { ALL_PRIVILEGED, MODES, nameOf, policyOf, PREFIX } from "../../../kinds/podsecurity/standards.js";
 
 /** Labels without their prefix; `enforce, audit, warn`; what is wrong with the labels. */
@@ -55,7 +55,7 @@ describe("Pod Security: settings of a cluster", () => {
       /^PodSecurity invalid: \[exemptions.namespaces\[0\]: Invalid value: "A": a .*, exemptions.runtimeClasses\[1\]: Invalid value: "a_b": a .*, exemptions.usernames\[0\]: Invalid value: "": username must not be empty\]$/,
     ],
   ])("%j", (settings, fault) => {
-    const found = settingsFault(settings as PodSecuritySettings);
+    const found = validatePodSecuritySettings(settings as PodSecuritySettings);
     if (fault) expect(found).toMatch(fault);
     else expect(found).toBeUndefined();
   });

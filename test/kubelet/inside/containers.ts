@@ -1,7 +1,7 @@
 /** A container runtime for tests: images have the programs that the test gives them, and files in memory. */
 import type { Writable } from "node:stream";
 import type { Clock } from "../../../controllers/runtime/types.js";
-import type { RunningContainer, ContainerConfig, Containers, Nature } from "../../../programs/container.js";
+import type { RunningContainer, ContainerConfig, Containers, ProgramActivity } from "../../../programs/container.js";
 import { SystemError } from "../../../programs/errors.js";
 import { executable, file, folder } from "../../../programs/files/layer.js";
 import { memoryVolume } from "../../../programs/files/memory.js";
@@ -20,7 +20,7 @@ export interface FakeOptions {
   /** What containers can run, in any image. */
   readonly programs: Readonly<Record<string, Program>>;
   /** By a command's first word, or the last part of an image's name; `acts` where neither is listed. */
-  readonly natures?: Readonly<Record<string, Nature>>;
+  readonly natures?: Readonly<Record<string, ProgramActivity>>;
   wake?(address: string): Promise<boolean>;
 }
 
@@ -81,7 +81,7 @@ export function fakeContainers({ clock, work, programs, natures = {}, wake }: Fa
   return {
     started,
     start,
-    natureOf: (image, command) => natures[command?.[0] ?? ""] ?? natures[image.replace(/^.*\/|:.*$/g, "")] ?? "acts",
+    classifyCommand: (image, command) => natures[command?.[0] ?? ""] ?? natures[image.replace(/^.*\/|:.*$/g, "")] ?? "acts",
     used: () => 0,
     create() {},
     forgetDisks() {},

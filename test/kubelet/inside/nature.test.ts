@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { endsWell, isQuiet } from "../../../kubelet/command.js";
 import type { ContainerCourse } from "../../../kubelet/course.js";
-import { natureOf } from "../../../kubelet/inside/nature.js";
+import { classifyContainer } from "../../../kubelet/inside/nature.js";
 import type { Recipe } from "../../../kubelet/inside/types.js";
 import type { ContainerRuntime } from "../../../kubelet/runtimemanager/runtime.js";
-import type { Nature } from "../../../programs/container.js";
+import type { ProgramActivity } from "../../../programs/container.js";
 
 describe("commands that only wait", () => {
   it.each([
@@ -45,7 +45,7 @@ describe("what a container's program is like", () => {
   };
   const asked: unknown[] = [];
   const containers = {
-    natureOf(image: string, command: readonly string[] | undefined): Nature {
+    classifyCommand(image: string, command: readonly string[] | undefined): ProgramActivity {
       asked.push([image, command]);
       return image.includes("other") ? "none" : image.includes("server") ? "waits" : "acts";
     },
@@ -66,7 +66,7 @@ describe("what a container's program is like", () => {
     // as it comes it is well
     [{ image: "server", readinessProbe: { httpGet: { port: 80, path: "/" } }, livenessProbe: { tcpSocket: { port: 80 } } }, "waits"],
     [{ image: "server", readinessProbe: { httpGet: { port: 80 } }, volumeMounts: [{ name: "config", mountPath: "/etc/nginx" }] }, "acts"],
-  ])("%j: %s", (container, nature) => expect(natureOf(containers, runtime(container), {}, recipe)).toBe(nature));
+  ])("%j: %s", (container, nature) => expect(classifyContainer(containers, runtime(container), {}, recipe)).toBe(nature));
   it.each([
     ["ends at once", 0, "Always", "acts"],
     ["ends for good", 900, "Never", "acts"],
@@ -74,7 +74,7 @@ describe("what a container's program is like", () => {
     ["runs for ever", Number.POSITIVE_INFINITY, "Never", "waits"],
   ])("a server that %s", (_what, seconds, policy, nature) => {
     const c = runtime({ image: "server" }, { run: { exitCode: 0, seconds }, stopCode: 0 });
-    expect(natureOf(containers, c, { restartPolicy: policy }, recipe)).toBe(nature);
+    expect(classifyContainer(containers, c, { restartPolicy: policy }, recipe)).toBe(nature);
   });
   it("is asked by the image's full name", () => expect(asked[0]).toEqual(["docker.io/library/busybox:1.37", ["./work"]]));
 });

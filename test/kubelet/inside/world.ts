@@ -3,7 +3,7 @@ import type { RunningController } from "../../../controllers/runtime/types.js";
 import { createKubelet, defaultNodes, type Kubelet, type Pace } from "../../../kubelet/index.js";
 import type { Folders } from "../../../kubelet/inside/folders.js";
 import type { ContainerAttempt, LogBook } from "../../../kubelet/inside/types.js";
-import type { Nature } from "../../../programs/container.js";
+import type { ProgramActivity } from "../../../programs/container.js";
 import type { Program } from "../../../programs/program.js";
 import { PODS } from "../onepod.js";
 import { World } from "../world.js";
@@ -52,7 +52,7 @@ export interface Inhabited {
 
 export interface InhabitedOptions {
   readonly programs: Readonly<Record<string, Program>>;
-  readonly natures?: Readonly<Record<string, Nature>>;
+  readonly natures?: Readonly<Record<string, ProgramActivity>>;
   readonly pace?: Pace;
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../kinds/object.js";
-import { startFault } from "../../../kubelet/inside/recipe/fault.js";
+import { validateContainerStart } from "../../../kubelet/inside/recipe/fault.js";
 import { PROGRAMS } from "../inside/programs.js";
 import { inhabited } from "../inside/world.js";
 import { PODS } from "../onepod.js";
@@ -59,7 +59,7 @@ describe("why a container cannot be made", () => {
   ])("%s", (_, variable, text, expected) => {
     const pod = podWith({ env: [variable] }, { volumes: [{ name: "out", emptyDir: {} }] });
     const world = around(pod);
-    expect(startFault(pod, pod.spec.containers[0], { ...world, folders: { ...world.folders, read: () => text } })).toBe(expected);
+    expect(validateContainerStart(pod, pod.spec.containers[0], { ...world, folders: { ...world.folders, read: () => text } })).toBe(expected);
   });
 
   it.each([
@@ -69,6 +69,6 @@ describe("why a container cannot be made", () => {
   ])("a part of a volume, where %s", (_, volume, holds, expected) => {
     const pod = podWith({ volumeMounts: [{ name: "v", mountPath: "/v", subPath: "a/b" }] }, { volumes: [{ name: "v", ...volume }] });
     const world = around(pod);
-    expect(startFault(pod, pod.spec.containers[0], { ...world, folders: { ...world.folders, holds: () => holds } })).toBe(expected);
+    expect(validateContainerStart(pod, pod.spec.containers[0], { ...world, folders: { ...world.folders, holds: () => holds } })).toBe(expected);
   });
 });

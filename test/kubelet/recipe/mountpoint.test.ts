@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { mountpointFault, notMounted } from "../../../kubelet/inside/recipe/mountpoint.js";
+import { validateMountpoints, notMounted } from "../../../kubelet/inside/recipe/mountpoint.js";
 import { createContainers } from "../../../programs/runtime.js";
 import { around, podWith } from "./around.js";
 
@@ -38,7 +38,7 @@ describe("a volume in the place of something of another kind", () => {
     const pod = podWith({ volumeMounts: [{ name: "v", ...mount }] }, { volumes: [{ name: "v", ...volume }] });
     const world = around(pod);
     world.objects.set("ConfigMap/config", { metadata: {}, data: { "nginx.conf": "" } });
-    const fault = mountpointFault(pod, pod.spec.containers[0], world, images);
+    const fault = validateMountpoints(pod, pod.spec.containers[0], world, images);
     expect(fault?.replace(/^.*during container init: /, "")).toBe(expected);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Pod } from "../../../controllers/runtime/api.js";
 import type { ConfigObject } from "../../../kubelet/config.js";
-import { mountFault } from "../../../kubelet/inside/recipe/mounts.js";
+import { validateMount } from "../../../kubelet/inside/recipe/mounts.js";
 import { around, base64, filesAt, mountAt, podWith, start } from "./around.js";
 
 const mounting = (volume: object, mount: object = {}, spec: object = {}): Pod =>
@@ -234,7 +234,7 @@ describe("paths below a volume", () => {
     [{ subPathExpr: "$(Z)/$(EMPTY)/$(POD)" }, "missing value for EMPTY, Z"],
     [{ subPathExpr: "$(ROOT)" }, "error SubPath `/tmp` must not be an absolute path"],
     [{ subPathExpr: "a/$(UP)" }, "unable to provision SubPath `a/..`: must not contain '..'"],
-  ])("%j: %s", (mount, expected) => expect(mountFault({ name: "v", mountPath: "/v", ...mount }, env)).toBe(expected));
+  ])("%j: %s", (mount, expected) => expect(validateMount({ name: "v", mountPath: "/v", ...mount }, env)).toBe(expected));
 
   it("they can be named after variables", () => {
     const pod = mounting({ emptyDir: {} }, { mountPath: "logs/", subPathExpr: "$(POD)/x" });

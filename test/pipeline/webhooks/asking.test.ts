@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { connect } from "./connect.js";
 import { removeCollection } from "../../../server/pipeline/deletecollection.js";
 import { putScale } from "../../../server/pipeline/scale.js";
-import { selectionOf } from "../../../server/pipeline/selection.js";
+import { parseSelection } from "../../../server/pipeline/selection.js";
 import { podSpec, refusal, type World, world } from "../world.js";
 import { EVERYTHING, type Hooks, hooksOf, patchOf, type Request, rule } from "./hooks.js";
 
@@ -112,7 +112,7 @@ describe("webhooks are asked about what is written", () => {
     await made.create("configmaps/two", {});
     const { kind, namespace } = made.target("configmaps/");
     const parameters = { limit: 0, continue: "", resourceVersion: "", resourceVersionMatch: "" };
-    await removeCollection(made.services, made.ctx(), { kind, namespace, selection: selectionOf(kind, "", "") }, {}, parameters);
+    await removeCollection(made.services, made.ctx(), { kind, namespace, selection: parseSelection(kind, "", "") }, {}, parameters);
     const shown = hooks.asked.map(({ request: { operation, name = "", oldObject, userInfo } }) => [
       operation,
       name,

@@ -1,7 +1,7 @@
 /** Admission webhooks of a world: one HTTPS server that answers for all of them, by path. */
 import type { AdmissionRequest, AdmissionResponse } from "../../../kinds/schema/api/admission.v1.js";
 import type { KubeObject } from "../../../kinds/object.js";
-import { makeCertificates } from "../../../server/auth/ca.js";
+import { generateCertificates } from "../../../server/auth/ca.js";
 import { type Hook, type Webhook, webhook } from "../../support/webhook.js";
 import type { World } from "../world.js";
 
@@ -34,10 +34,10 @@ export const rule = (resources: string, operations = "*", group = "", version = 
 export const patchOf = (...operations: readonly object[]) => ({ patchType: "JSONPatch", patch: Buffer.from(JSON.stringify(operations)).toString("base64") });
 
 /** Making them takes longer than most tests. */
-let certificates: ReturnType<typeof makeCertificates> | undefined;
+let certificates: ReturnType<typeof generateCertificates> | undefined;
 
 export async function hooksOf(made: World): Promise<Hooks> {
-  certificates ??= makeCertificates(["localhost"], ["127.0.0.1"], Date.now());
+  certificates ??= generateCertificates(["localhost"], ["127.0.0.1"], Date.now());
   const asked: Hooks["asked"] = [];
   const answers = new Map<string, (request: Request) => Answer | object>();
   const answer: Hook = (body, { url = "" }) => {

@@ -85,7 +85,7 @@ describe("a client does not wait for ever", () => {
     await hooks.configure(kind, "a", { path: "silent", failurePolicy: "Ignore" });
     hooks.on("silent", () => ({ raw: undefined }));
     const over = () => new Error("too late");
-    await expect(made.create("configmaps/one", {}, { patience: { until: performance.now() + 50, over } })).rejects.toThrow("too late");
+    await expect(made.create("configmaps/one", {}, { deadline: { until: performance.now() + 50, over } })).rejects.toThrow("too late");
     expect(made.has("configmaps/one")).toBe(false);
   });
 });

@@ -9,7 +9,7 @@ import {
   mutatePods,
   pods,
 } from "../../../programs/images/agnhost/webhook/verdicts.js";
-import { makeCertificates } from "../../../server/auth/ca.js";
+import { generateCertificates } from "../../../server/auth/ca.js";
 import { cluster } from "../containers.js";
 
 const IMAGE = "registry.k8s.io/e2e-test-images/agnhost:2.63.0";
@@ -63,7 +63,7 @@ describe("agnhost as a webhook", () => {
 
   it("shows the certificate of its files, and ends where there is none", async () => {
     const { start, containers } = cluster();
-    const [own, other] = await Promise.all([1, 2].map(() => makeCertificates(["hook"], [], Date.now())));
+    const [own, other] = await Promise.all([1, 2].map(() => generateCertificates(["hook"], [], Date.now())));
     const file = (path: string, text: string) => ({ path, source: { kind: "file", content: () => text } as const });
     const mounts = [file("/tls.crt", own.server.cert), file("/tls.key", own.server.key), file("/other.key", other.server.key), file("/empty", "")];
     const args = (cert: string, key: string) => ["webhook", `--tls-cert-file=${cert}`, `--tls-private-key-file=${key}`];

@@ -1,6 +1,6 @@
 /** Servers that cannot start: what is known of that before they run, and what they say when they do. */
 import { describe, expect, it } from "vitest";
-import type { ContainerConfig, Mount, Nature } from "../../../programs/container.js";
+import type { ContainerConfig, Mount, ProgramActivity } from "../../../programs/container.js";
 import { cluster } from "../containers.js";
 
 const NGINX = "docker.io/library/nginx:1.27";
@@ -15,9 +15,9 @@ const written = (path: string, content: string): Mount => ({
 
 describe("servers that may not write", () => {
   const { containers } = cluster();
-  const natureOf = (image: string, uid: number | undefined, isRootReadOnly: boolean, open: readonly string[]): Nature =>
-    containers.natureOf(image, undefined, undefined, { restriction: { uid, isRootReadOnly, open } });
-  it.each<[Nature, string, number | undefined, boolean, string[]]>([
+  const natureOf = (image: string, uid: number | undefined, isRootReadOnly: boolean, open: readonly string[]): ProgramActivity =>
+    containers.classifyCommand(image, undefined, undefined, { restriction: { uid, isRootReadOnly, open } });
+  it.each<[ProgramActivity, string, number | undefined, boolean, string[]]>([
     ["acts", NGINX, 1000, false, []],
     ["acts", NGINX, 101, false, []],
     ["waits", NGINX, 0, false, []],
@@ -103,7 +103,7 @@ describe("a port that another server of the pod has", () => {
 
 describe("commands that the image does not have", () => {
   const places = [{ mountPath: "/scripts" }];
-  it.each<[Nature, string, string[]]>([
+  it.each<[ProgramActivity, string, string[]]>([
     ["acts", NGINX, ["ngnix"]],
     ["acts", NGINX, ["/usr/sbin/ngnix", "-g", "daemon off;"]],
     ["acts", NGINX, ["ps"]],
@@ -119,7 +119,7 @@ describe("commands that the image does not have", () => {
     ["none", "docker.io/library/python:3.13", ["gunicorn"]],
   ])("%s: %s %j", (nature, image, command) => {
     const { containers, start } = cluster();
-    expect(containers.natureOf(image, command, undefined, { places })).toBe(nature);
+    expect(containers.classifyCommand(image, command, undefined, { places })).toBe(nature);
     const run = () => start({ image, command, mounts: [written("/scripts/readme", "")] }).container;
     if (nature === "acts") expect(run).toThrow("No such file or directory");
     else run().kill();
@@ -135,8 +135,8 @@ describe("commands that the image does not have", () => {
   });
   it("where nobody knows the volumes, a path may be in one of them", () => {
     const { containers } = cluster();
-    expect(containers.natureOf(NGINX, ["/nope"], undefined)).toBe("none");
-    expect(containers.natureOf(NGINX, ["nope"], undefined, { isExecuted: true })).toBe("acts");
+    expect(containers.classifyCommand(NGINX, ["/nope"], undefined)).toBe("none");
+    expect(containers.classifyCommand(NGINX, ["nope"], undefined, { isExecuted: true })).toBe("acts");
   });
 });
 

@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
-import { Audience } from "../../../server/audit/audience.js";
+import { AuditBroadcaster } from "../../../server/audit/audience.js";
 import type { AuditRecord } from "../../../server/audit/event.js";
 import type { AuditLevel } from "../../../server/audit/policy.js";
 
 it("shows each of several listeners only the annotations of its level", () => {
-  const audience = new Audience();
+  const audience = new AuditBroadcaster();
   const listen = (level: AuditLevel): AuditRecord[] => {
     const heard: AuditRecord[] = [];
-    audience.join({ judge: () => ({ level, omitStages: [], omitManagedFields: false }), tell: (event) => heard.push(event), now: () => 0 });
+    audience.subscribe({ evaluatePolicy: () => ({ level, omitStages: [], omitManagedFields: false }), emit: (event) => heard.push(event), now: () => 0 });
     return heard;
   };
   const [brief, full] = [listen("Metadata"), listen("Request")];

@@ -1,22 +1,22 @@
 import { describe, expect, it } from "vitest";
 import type { PolicyRule } from "../../../kinds/schema/api/audit.v1.js";
-import { type AuditPolicy, createTrail, readPolicy } from "../../../server/audit/index.js";
-import type { Audited } from "../../../server/audit/policy.js";
+import { type AuditPolicy, createAuditSink, readPolicy } from "../../../server/audit/index.js";
+import type { AuditAttributes } from "../../../server/audit/policy.js";
 
 const HEAD = "apiVersion: audit.k8s.io/v1\nkind: Policy\n";
 
 /** `jane,devs get apps/deployments/scale shop/web` or `- get /healthz`. */
-function asked(line: string): Audited {
+function asked(line: string): AuditAttributes {
   const [who = "", verb = "", what = "", where = "/"] = line.split(" ");
   const [name = "", ...groups] = who.split(",");
   const user = who === "-" ? undefined : { name, groups };
-  if (what.startsWith("/")) return { user, verb, path: what } as Audited;
+  if (what.startsWith("/")) return { user, verb, path: what } as AuditAttributes;
   const [group = "", resource = "", subresource = ""] = what.split("/");
   const [namespace = "", object = ""] = where.split("/");
-  return { user, verb, group, resource, subresource, namespace, name: object } as Audited;
+  return { user, verb, group, resource, subresource, namespace, name: object } as AuditAttributes;
 }
 
-const levelOf = (policy: AuditPolicy, line: string): string => createTrail(policy, () => 0, []).judge(asked(line)).level;
+const levelOf = (policy: AuditPolicy, line: string): string => createAuditSink(policy, () => 0, []).evaluatePolicy(asked(line)).level;
 
 describe("the first rule of an audit policy that fits a request decides", () => {
   it.each<[rule: Partial<PolicyRule>, fits: string[], others: string[]]>([
@@ -54,7 +54,7 @@ describe("the first rule of an audit policy that fits a request decides", () => 
       omitManagedFields: true,
       rules: [{ level: "None", users: ["nobody"] }, { level: "Metadata", omitStages: ["Panic"], omitManagedFields: false }, { level: "Request" }],
     };
-    expect(createTrail(policy, () => 0, []).judge(asked("jane get /healthz"))).toEqual({
+    expect(createAuditSink(policy, () => 0, []).evaluatePolicy(asked("jane get /healthz"))).toEqual({
       level: "Metadata",
       omitStages: ["RequestReceived", "Panic"],
       omitManagedFields: false,

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { proxiesOf, type EgressTarget } from "../../../server/egress/rules.js";
+import { proxyFromEnvironment, type EgressTarget } from "../../../server/egress/rules.js";
 
 function target(url: string): EgressTarget {
   const [, protocol, address, name, port] = /^(\w+:)\/\/(?:\[(.*)\]|([^:]*))(?::(\d+))?$/.exec(url) ?? [];
   return { protocol: protocol as EgressTarget["protocol"], host: address ?? name, port: Number(port ?? (protocol === "http:" ? 80 : 443)) };
 }
-const through = (url: string, env: NodeJS.ProcessEnv): string | undefined => proxiesOf(env)(target(url))?.href;
+const through = (url: string, env: NodeJS.ProcessEnv): string | undefined => proxyFromEnvironment(env)(target(url))?.href;
 
 describe("the proxy of a request is the one that Go's ProxyFromEnvironment finds", () => {
   it.each<[string, NodeJS.ProcessEnv, string | undefined]>([

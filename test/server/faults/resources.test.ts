@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { KindCatalogue } from "../../../kinds/catalogue.js";
-import { type AskedFor, checkResource, checkSubresource, resourceTest } from "../../../server/faults/resources.js";
+import { type RequestedResource, checkResource, checkSubresource, compileResourceMatcher } from "../../../server/faults/resources.js";
 
 const kinds = new KindCatalogue();
-const asked = (resource: string, group = "", subresource = "", version = "v1"): AskedFor => ({ group, version, resource, subresource });
+const asked = (resource: string, group = "", subresource = "", version = "v1"): RequestedResource => ({ group, version, resource, subresource });
 
 describe("words of kubectl in faults and recorded requests", () => {
-  it.each<[word: string, fits: AskedFor[], others: AskedFor[]]>([
+  it.each<[word: string, fits: RequestedResource[], others: RequestedResource[]]>([
     ["configmap", [asked("configmaps")], [asked("secrets")]],
     ["cm", [asked("configmaps")], [asked("secrets")]],
     ["ConfigMap", [asked("configmaps")], [asked("secrets")]],
@@ -23,13 +23,13 @@ describe("words of kubectl in faults and recorded requests", () => {
     ["*", [asked("pods"), asked("widgets", "example.com")], []],
   ])("%s", (word, fits, others) => {
     expect(() => checkResource(word, kinds)).not.toThrow();
-    const test = resourceTest(word, kinds);
+    const test = compileResourceMatcher(word, kinds);
     expect([fits.filter((one) => !test(one)), others.filter(test)]).toEqual([[], []]);
   });
 
   it("are looked up at each request: a kind may be defined later, and go", () => {
     const changing = new KindCatalogue();
-    const test = resourceTest("wd", changing);
+    const test = compileResourceMatcher("wd", changing);
     const widget = { group: "example.com", version: "v1", kind: "Widget", resource: "widgets", singular: "widget", shortNames: ["wd"], namespaced: true };
     const request = asked("widgets", "example.com");
     expect(test(request)).toBe(false);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { manualClock } from "../../../controllers/runtime/clock.js";
-import { handOf } from "../../../server/flowcontrol/hand.js";
+import { dealHand } from "../../../server/flowcontrol/hand.js";
 import { type RequestFlow, PriorityLevel, type FlowSeat, TooManyRequests } from "../../../server/flowcontrol/level.js";
 import { RetryAfter } from "../../../server/flowcontrol/retryafter.js";
 
@@ -16,7 +16,7 @@ describe("flow control: queues", () => {
     ["system-nodes", "system:node:n", 64, [56, 54, 33, 34, 53, 51]],
     ["tight", "carl", 10, [2, 7, 6, 3, 4, 9, 0, 8]],
   ] as const)("%s %s has a hand of its own", (schema, flow, queues, hand) => {
-    expect(handOf(schema, flow, queues, hand.length)).toEqual(hand);
+    expect(dealHand(schema, flow, queues, hand.length)).toEqual(hand);
   });
 
   /** One seat, and queues that no two of the flows share. */

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { MANDATORY_LEVELS, SUGGESTED_LEVELS } from "../../../kinds/flowcontrol/bootstrap.js";
-import { allocate, type SeatBounds, boundsOf } from "../../../server/flowcontrol/shares.js";
+import { allocate, type SeatBounds, computeSeatBounds } from "../../../server/flowcontrol/shares.js";
 
 const { exempt, ...limited } = { ...MANDATORY_LEVELS, ...SUGGESTED_LEVELS };
 const names = Object.keys(limited);
-const bounds = boundsOf([...Object.values(limited), exempt]);
+const bounds = computeSeatBounds([...Object.values(limited), exempt]);
 const free = bounds.pop() as SeatBounds;
 const at = (wants: Readonly<Record<string, readonly [peak: number, smoothed: number]>>, peak = 1): Record<string, number> => {
   const levels = bounds.map((one, i) => ({ ...one, peak: wants[names[i]]?.[0] ?? 0, smoothed: wants[names[i]]?.[1] ?? 0 }));
@@ -38,7 +38,7 @@ describe("flow control: seats of priority levels", () => {
   });
 
   it("gives a level without shares nothing while it may not borrow", () => {
-    const levels = boundsOf([{ type: "Limited", limited: { nominalConcurrencyShares: 0, borrowingLimitPercent: 0 } }, limited["global-default"]]);
+    const levels = computeSeatBounds([{ type: "Limited", limited: { nominalConcurrencyShares: 0, borrowingLimitPercent: 0 } }, limited["global-default"]]);
     const seats = allocate(
       levels.map((level) => ({ ...level, peak: 9, smoothed: 9 })),
       { ...free, peak: 0 },

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../kinds/object.js";
-import { isAnswering, nodeMetricsOf, podMetricsOf, type UsageSource } from "../../../server/resourcemetrics/measured.js";
+import { isKubeletReachable, computeNodeMetrics, computePodMetrics, type UsageSource } from "../../../server/resourcemetrics/measured.js";
 
 const NOON = Date.parse("2030-01-01T12:00:00Z");
 const at = (seconds: number): string => new Date(NOON + seconds * 1000).toISOString();
@@ -27,14 +27,14 @@ describe("metrics of pods, as metrics-server would have them that looks every 15
     ["one that came since the last look does not", { a: 0, b: 32 }, 33, [30, "15s", "a"]],
     ["and all of them are told in the end", { a: 0, b: 28 }, 50, [45, "15s", "a", "b"]],
   ])("%s", (_, starts, now, expected) => {
-    const found = podMetricsOf(pod(starts), source(15_000), NOON + now * 1000);
+    const found = computePodMetrics(pod(starts), source(15_000), NOON + now * 1000);
     expect(found && [found.timestamp, found.window, ...found.containers.map((c: { name: string }) => c.name)]).toEqual(
       expected && [at(expected[0]).replace(".000", ""), ...expected.slice(1)],
     );
   });
 
   it("writes amounts as metrics-server does, and gives them the pod's labels", () => {
-    expect(podMetricsOf(pod({ a: 0 }), source(0), NOON)).toEqual({
+    expect(computePodMetrics(pod({ a: 0 }), source(0), NOON)).toEqual({
       metadata: { name: "p", namespace: "n", creationTimestamp: "2030-01-01T12:00:00Z", labels: { a: "b" } },
       timestamp: "2030-01-01T12:00:00Z",
       window: "1s",
@@ -55,7 +55,7 @@ describe("metrics of nodes", () => {
     ["Unknown", false],
     [undefined, false],
   ])("a node whose Ready is %s answers: %s", (ready, answers) => {
-    expect(isAnswering(node(ready))).toBe(answers);
+    expect(isKubeletReachable(node(ready))).toBe(answers);
   });
 
   it.each([
@@ -63,7 +63,7 @@ describe("metrics of nodes", () => {
     ["True", 30, { cpu: "2n", memory: "3" }],
     ["Unknown", 30, undefined],
   ])("Ready %s after %i s", (ready, now, usage) => {
-    const found = nodeMetricsOf(node(ready), { cpu: 1, memory: 2 }, source(15_000), NOON + now * 1000);
+    const found = computeNodeMetrics(node(ready), { cpu: 1, memory: 2 }, source(15_000), NOON + now * 1000);
     expect(found?.usage).toEqual(usage);
   });
 });

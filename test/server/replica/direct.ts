@@ -1,5 +1,5 @@
-import { ServerCounts } from "../../../server/counts/index.js";
-import { errorOf, failureOf, type WatchMessage, type ReplicaOrigin } from "../../../server/replica/messages.js";
+import { ServerMetrics } from "../../../server/counts/index.js";
+import { deserializeError, serializeError, type WatchMessage, type ReplicaOrigin } from "../../../server/replica/messages.js";
 import { createOrigin, type OriginOptions } from "../../../server/replica/origin.js";
 import { createReplicaServer, type ReplicaServer } from "../../../server/replica/server.js";
 import type { World } from "../../pipeline/world.js";
@@ -16,14 +16,14 @@ function crossing<T>(run: () => T): T {
   try {
     return structuredClone(run());
   } catch (error) {
-    throw errorOf(structuredClone(failureOf(error)));
+    throw deserializeError(structuredClone(serializeError(error)));
   }
 }
 
 /** The API server of a thread over a world's store, in this thread: all that crosses is copied as it would be on its way. */
 export function replicaOf({ server, services, store }: World, { before, webhooks, tokens }: Surroundings = {}): ReplicaServer {
   const refused = { post: () => Promise.reject(new Error("there are no webhooks")), close() {} };
-  const counts = new ServerCounts(services.kinds, store);
+  const counts = new ServerMetrics(services.kinds, store);
   let replica: ReplicaServer | undefined;
   const hear = (heard: WatchMessage): void => replica?.store.hear(structuredClone(heard));
   const origin = createOrigin({ services: server.services, webhooks: webhooks ?? refused, tokens, admission: counts.admission }, hear);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ADMIN } from "../../../server/auth/tokens.js";
 import type { ReplicaRequest } from "../../../server/replica/messages.js";
-import { SimulatedService } from "../../../server/webhooks/errors.js";
+import { SimulatedServiceError } from "../../../server/webhooks/errors.js";
 import { appOf, podSpec, type World, world } from "../../pipeline/world.js";
 import { replicaOf } from "./direct.js";
 
@@ -151,7 +151,7 @@ describe("an API server over the store of another", () => {
       (uid: string) =>
         JSON.stringify({ apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview", response: { uid, allowed: false, status: { message: "no" } } }),
       () => {
-        throw new SimulatedService("nobody is there", "the webhook was not asked");
+        throw new SimulatedServiceError("nobody is there", "the webhook was not asked");
       },
     ];
     const post = async (_: unknown, body: string): Promise<string> => (answers.shift() as (uid: string) => string)(JSON.parse(body).request.uid);

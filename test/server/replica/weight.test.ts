@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { hasManyValues, isLarge, isLong } from "../../../server/replica/weight.js";
+import { hasManyValues, isLarge, isExpensiveWrite } from "../../../server/replica/weight.js";
 import { StoredEntry } from "../../../storage/entry.js";
 
 const entry = (text: string) => new StoredEntry("/registry/configmaps/default/a", 2, 2, { bytes: text });
-const isLongBody = (text: string | Buffer, method = "POST"): boolean => isLong({ method, body: Buffer.from(text as string) } as never, () => undefined);
+const isLongBody = (text: string | Buffer, method = "POST"): boolean => isExpensiveWrite({ method, body: Buffer.from(text as string) } as never, () => undefined);
 const many = (count: number, item: (i: number) => string, separator: string): string => Array.from({ length: count }, (_, i) => item(i)).join(separator);
 
 describe("requests that others would wait for", () => {
@@ -24,7 +24,7 @@ describe("requests that others would wait for", () => {
   it("may be small, and change an object that is large", () => {
     const large = entry(JSON.stringify(Array.from({ length: 5000 }, (_, i) => i)));
     expect([isLarge(large), isLarge(entry("{}")), isLarge(undefined)]).toEqual([true, false, false]);
-    const ask = (method: string): boolean => isLong({ method, body: undefined } as never, () => large);
+    const ask = (method: string): boolean => isExpensiveWrite({ method, body: undefined } as never, () => large);
     expect(["DELETE", "PATCH", "GET"].map(ask)).toEqual([true, true, false]);
   });
 

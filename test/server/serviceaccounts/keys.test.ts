@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, verify } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { makeCertificates } from "../../../server/auth/ca.js";
-import { makeSigningKey, publicKeys, signingKey } from "../../../server/auth/serviceaccounts/keys.js";
+import { generateCertificates } from "../../../server/auth/ca.js";
+import { generateSigningKey, publicKeys, signingKey } from "../../../server/auth/serviceaccounts/keys.js";
 
 const pem = (key: string, type: "pkcs1" | "pkcs8" | "sec1" = "pkcs8") => createPrivateKey(key).export({ format: "pem", type }).toString();
 const open = (key: string, type: "pkcs1" | "spki" = "spki") => createPublicKey(key).export({ format: "pem", type }).toString();
@@ -21,7 +21,7 @@ describe("keys of service account tokens", () => {
     ["P-384", p384, "ES384", "sha384"],
     ["P-521", p521, "ES512", "sha512"],
     ["parameters before it", `-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n${p256}`, "ES256", "sha256"],
-    ["the cluster's own", makeSigningKey(), "ES256", "sha256"],
+    ["the cluster's own", generateSigningKey(), "ES256", "sha256"],
   ])("sign as their kind wants it: %s", (_name, text, algorithm, hash) => {
     const key = signingKey(text);
     expect(key.algorithm).toBe(algorithm);
@@ -46,7 +46,7 @@ describe("keys of service account tokens", () => {
     ["what is none stands between them", `note\n${edwards}${open(p256)}-----BEGIN X-----\nAAAA\n-----END X-----\n`, ["ES256"]],
   ])("are found in a file: %s", (_name, text, algorithms) => expect(publicKeys(text).map((key) => key.algorithm)).toEqual(algorithms));
   it("are found in a certificate", async () => {
-    const { ca } = await makeCertificates([], [], Date.now());
+    const { ca } = await generateCertificates([], [], Date.now());
     expect(publicKeys(ca.cert).map(({ id }) => id)).toEqual(publicKeys(open(ca.key)).map(({ id }) => id));
   });
   it.each([

@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../kinds/object.js";
-import { makeSigningKey, signingKey } from "../../../server/auth/serviceaccounts/keys.js";
-import { type SecretClaims, secretClaimsOf } from "../../../server/auth/serviceaccounts/secrettokens.js";
-import { serviceAccountTokens } from "../../../server/auth/serviceaccounts/verify.js";
+import { generateSigningKey, signingKey } from "../../../server/auth/serviceaccounts/keys.js";
+import { type SecretClaims, createSecretClaims } from "../../../server/auth/serviceaccounts/secrettokens.js";
+import { serviceAccountTokenAuthenticator } from "../../../server/auth/serviceaccounts/verify.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
-const key = signingKey(makeSigningKey());
+const key = signingKey(generateSigningKey());
 const encoded = (part: unknown): string => Buffer.from(JSON.stringify(part)).toString("base64url");
 const ACCOUNT: KubeObject = { metadata: { namespace: "shop", name: "robot", uid: "u1" } };
 const IN = "kubernetes.io/serviceaccount/";
 const TODAY = { "kubernetes.io/legacy-token-last-used": "2026-01-02" };
 
 function token(claims: object = {}): string {
-  const said: SecretClaims = { ...secretClaimsOf(ACCOUNT, { metadata: { name: "key" } }), ...claims };
+  const said: SecretClaims = { ...createSecretClaims(ACCOUNT, { metadata: { name: "key" } }), ...claims };
   const text = `${encoded({ alg: "ES256", kid: key.id })}.${encoded(said)}`;
   return `${text}.${key.sign(text).toString("base64url")}`;
 }
@@ -25,7 +25,7 @@ function world(text: string, { secret, account, issuers = ["us"] }: { secret?: o
   };
   const notes: string[][] = [];
   const tracked: object[] = [];
-  const knows = serviceAccountTokens({
+  const knows = serviceAccountTokenAuthenticator({
     issuers,
     audiences: ["api"],
     keys: () => [key],

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../kinds/object.js";
 import type { ObjectFinder } from "../../../server/auth/serviceaccounts/claims.js";
-import { type SigningKey, makeSigningKey, signingKey } from "../../../server/auth/serviceaccounts/keys.js";
-import { serviceAccountTokens } from "../../../server/auth/serviceaccounts/verify.js";
+import { type SigningKey, generateSigningKey, signingKey } from "../../../server/auth/serviceaccounts/keys.js";
+import { serviceAccountTokenAuthenticator } from "../../../server/auth/serviceaccounts/verify.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const AT = NOW / 1000;
-const [key, other] = [makeSigningKey(), makeSigningKey()].map(signingKey) as [SigningKey, SigningKey];
+const [key, other] = [generateSigningKey(), generateSigningKey()].map(signingKey) as [SigningKey, SigningKey];
 const encoded = (part: unknown): string => Buffer.from(typeof part === "string" ? part : JSON.stringify(part)).toString("base64url");
 const HEADER = { alg: "ES256", kid: key.id };
 const BOUND = { namespace: "shop", serviceaccount: { name: "robot", uid: "u1" } };
@@ -26,7 +26,7 @@ function world(objects: Record<string, string | KubeObject["metadata"]> = {}) {
     const found = there.get([resource, namespace, name].filter(Boolean).join("/"));
     return found === undefined ? undefined : { metadata: typeof found === "string" ? { uid: found } : found };
   };
-  const knows = serviceAccountTokens({ issuers: ["us", "we"], audiences: ["api"], keys: () => [other, key], find, now: () => time.now });
+  const knows = serviceAccountTokenAuthenticator({ issuers: ["us", "we"], audiences: ["api"], keys: () => [other, key], find, now: () => time.now });
   return { there, time, knows };
 }
 const PREFIX = "authentication.kubernetes.io/";

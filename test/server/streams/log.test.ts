@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { withoutLog } from "../../../server/streams/containers.js";
+import { validateContainerLogStatus } from "../../../server/streams/containers.js";
 import { until } from "../../support/cluster.js";
 import { heard, POD, served } from "./served.js";
 
@@ -95,7 +95,7 @@ describe("log: containers without one", () => {
     [{ state: { running: {} }, lastState: { terminated: ended } }, true, undefined],
   ])("%j, previous: %s", (status, previous, text) => {
     const full = { name: "main", ready: false, restartCount: 0, image: "", imageID: "", ...status };
-    const why = withoutLog({ metadata: { name: "web" }, spec: { containers: [] }, status: { containerStatuses: [full] } }, "main", previous);
+    const why = validateContainerLogStatus({ metadata: { name: "web" }, spec: { containers: [] }, status: { containerStatuses: [full] } }, "main", previous);
     expect(why).toBe(text && `container "main" in pod "web" ${text}`);
   });
 });

@@ -1,5 +1,5 @@
 /** Lays out the map of a namespace: what leads to its pods, and what these use. Pure. */
-import { namedBy } from "../../film/glimpse.js";
+import { parseSummaryKey } from "../../film/glimpse.js";
 import type { ShownReason } from "../../film/told.js";
 import type { ScenePicture } from "../picture.js";
 import { leadsInside, type MapCard, type MapColumn, placeEntrances, TALL } from "./cards.js";
@@ -38,7 +38,7 @@ function partOf(picture: ScenePicture, namespace: string): ScenePicture {
     services: picture.services.filter(isOwn),
     groups: picture.groups.filter(isOwn),
     policies: picture.policies.filter(isOwn),
-    volumes: { claims: claims.filter(isOwn), loose: loose.filter(({ volume }) => namedBy(volume.claim ?? "").namespace === namespace) },
+    volumes: { claims: claims.filter(isOwn), loose: loose.filter(({ volume }) => parseSummaryKey(volume.claim ?? "").namespace === namespace) },
   };
 }
 
@@ -96,7 +96,7 @@ export function mapsOf(asked: MapAsked): AllMaps {
     volumes: volumes.claims.some(({ claim }) => claim.volume) || volumes.loose.length > 0,
   };
   const columns = COLUMNS.filter((one) => full[one]);
-  const namespaces = new Set([...groups, ...volumes.claims, ...ingresses, ...services.filter(leadsInside)].map(({ key }) => namedBy(key).namespace));
+  const namespaces = new Set([...groups, ...volumes.claims, ...ingresses, ...services.filter(leadsInside)].map(({ key }) => parseSummaryKey(key).namespace));
   const maps = [...namespaces]
     .sort()
     .slice(0, MOST_MAPS)

@@ -1,5 +1,5 @@
 /** The cards beside the pods of a map. */
-import { namedBy } from "../../film/glimpse.js";
+import { parseSummaryKey } from "../../film/glimpse.js";
 import type { MapCard, MapColumn } from "../../picture/map/cards.js";
 import type { ScenePicture } from "../../picture/picture.js";
 import type { Words } from "../../words/index.js";
@@ -31,8 +31,8 @@ export function Cards({ column, cards, picture, words }: CardsProps) {
             {folded ? (
               <div class="tile">{count(folded.length)}</div>
             ) : (
-              <Choose of={key} class={`tile ${size} ${look}`} title={namedBy(key).name}>
-                {size !== "" && <Icon of={namedBy(key).kind} />}
+              <Choose of={key} class={`tile ${size} ${look}`} title={parseSummaryKey(key).name}>
+                {size !== "" && <Icon of={parseSummaryKey(key).kind} />}
                 <strong>
                   <ShortName of={key} scene={picture.scene} />
                 </strong>{" "}

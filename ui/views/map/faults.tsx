@@ -1,5 +1,5 @@
 /** What is broken or does not go on, above the maps. */
-import { namedBy } from "../../film/glimpse.js";
+import { parseSummaryKey } from "../../film/glimpse.js";
 import type { ShownReason } from "../../film/told.js";
 import { type FaultPicture, faultOf } from "../../picture/faults.js";
 import { type PodLook, SIGNS } from "../../picture/pods.js";
@@ -57,7 +57,7 @@ export function Faults(props: FaultsProps) {
       {troubles.slice(0, MOST).map(({ key, look, text }) => (
         <li key={key}>
           <Choose of={key} class={look}>
-            <span aria-hidden="true">{SIGNS[look]}</span> <strong>{namedBy(key).name}</strong>: {text}
+            <span aria-hidden="true">{SIGNS[look]}</span> <strong>{parseSummaryKey(key).name}</strong>: {text}
           </Choose>
         </li>
       ))}

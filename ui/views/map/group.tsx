@@ -1,5 +1,5 @@
 /** The pods of a workload in a map. */
-import { namedBy } from "../../film/glimpse.js";
+import { parseSummaryKey } from "../../film/glimpse.js";
 import type { MapGroup, MapSection } from "../../picture/map/groups.js";
 import type { PolicyPicture } from "../../picture/policies.js";
 import { type PodLook, SIGNS } from "../../picture/pods.js";
@@ -85,7 +85,7 @@ interface GroupProps {
 
 function Section({ of, group, picture, words }: { readonly of: MapSection; readonly group: MapGroup } & Pick<GroupProps, "picture" | "words">) {
   const { key, labelTop, top, form, slots } = of;
-  const { kind, name } = namedBy(key);
+  const { kind, name } = parseSummaryKey(key);
   const owner = picture.scene.get(key);
   const revision = owner && "revision" in owner ? owner.revision : undefined;
   const style = (at: number) => ({ top: lengthOf(at - group.top) });

@@ -143,7 +143,7 @@ class SchemaValidator {
     if (maxLength !== undefined && text.length > maxLength && runes(text) > maxLength) report.add(tooLongText(path, maxLength));
     else if (minLength !== undefined && runes(text) < minLength) report.add(should(path, text, `be at least ${minLength} chars long`));
     else if (pattern) {
-      const fault = patternFault(pattern, text);
+      const fault = validatePattern(pattern, text);
       if (fault !== undefined) report.add(should(path, text, `match '${pattern}${fault}'`));
     }
   }
@@ -187,7 +187,7 @@ class SchemaValidator {
 }
 
 /** Go's error for a pattern that it cannot compile: definitions accept such patterns. */
-function patternFault(pattern: string, text: string): string | undefined {
+function validatePattern(pattern: string, text: string): string | undefined {
   try {
     return goRegExp(pattern).test(text) ? undefined : "";
   } catch (error) {

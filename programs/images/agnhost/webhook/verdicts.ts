@@ -45,7 +45,7 @@ const sidecar = (image: string): string =>
 
 const isOf = ({ resource: { group, version, resource } }: AdmissionRequest, wanted: string): boolean => group === "" && version === "v1" && resource === wanted;
 /** `%v` */
-const textOf = ({ group, version, resource }: GroupVersionResource): string => `{${group} ${version} ${resource}}`;
+const formatResource = ({ group, version, resource }: GroupVersionResource): string => `{${group} ${version} ${resource}}`;
 const PODS = "{ v1 pods}";
 const NOTHING = "unexpected end of JSON input";
 
@@ -93,7 +93,7 @@ export const mutateCustomResources: AgnhostRule = (request) => (request.object ?
 const DEFINITIONS = ["v1beta1", "v1"].map((version) => `{apiextensions.k8s.io ${version} customresourcedefinitions}`);
 
 export const definitions: AgnhostRule = ({ resource, object }) => {
-  const given = textOf(resource);
+  const given = formatResource(resource);
   if (!DEFINITIONS.includes(given)) return failed(`expect resource to be one of [${DEFINITIONS.join(", ")}] but got ${given}`);
   return object?.metadata?.labels?.["webhook-e2e-test"] === "webhook-disallow" ? because(false, "the crd contains unwanted label") : { allowed: true };
 };
@@ -132,7 +132,7 @@ export const addSidecar =
 export const attachments: AgnhostRule = (request) => {
   const { name, resource, subResource = "", object } = request;
   if (name !== "to-be-attached-pod") return { allowed: true };
-  if (!isOf(request, "pods")) return failed(`expect resource to be ${PODS}, got ${textOf(resource)}`);
+  if (!isOf(request, "pods")) return failed(`expect resource to be ${PODS}, got ${formatResource(resource)}`);
   if (subResource !== "attach") return failed(`expect subresource to be attach, got ${subResource}`);
   const { stdin, container } = (object ?? {}) as { stdin?: boolean; container?: string };
   return stdin && container === "container1" ? because(false, "attaching to pod 'to-be-attached-pod' is not allowed") : { allowed: true };

@@ -1,7 +1,7 @@
 /** Runs scripts for mongosh. */
 import { isDocument } from "../values.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
-import { call, isTrue, member, numberOf, SIGNS, ScriptError, ScriptObject, type ScriptValue, textOf } from "./values.js";
+import { call, isTrue, member, numberOf, SIGNS, ScriptError, ScriptObject, type ScriptValue, valueToString } from "./values.js";
 
 /** `return` inside a function. */
 interface ReturnedValue {
@@ -80,7 +80,7 @@ export class ScriptRunner {
         return { value: await this.evaluate(one.value, scope) };
       case "throw": {
         const value = await this.evaluate(one.value, scope);
-        throw new ScriptError("Uncaught", textOf(isDocument(value) && "message" in value ? value.message : value), isDocument(value) ? value : {});
+        throw new ScriptError("Uncaught", valueToString(isDocument(value) && "message" in value ? value.message : value), isDocument(value) ? value : {});
       }
       case "try":
         try {
@@ -121,7 +121,7 @@ export class ScriptRunner {
       case "member": {
         const of = await this.evaluate(node.of, scope);
         if (node.isOptional && (of ?? undefined) === undefined) return undefined;
-        return member(of, textOf(await this.evaluate(node.name, scope)));
+        return member(of, valueToString(await this.evaluate(node.name, scope)));
       }
       case "call": {
         const callee = await this.evaluate(node.callee, scope);
@@ -165,7 +165,7 @@ export class ScriptRunner {
       const of = await this.evaluate(target.of, scope);
       if (typeof of !== "object" || of === null || of instanceof ScriptObject) throw new ScriptError("TypeError", "Cannot set properties of this value");
       // a plain assignment could change the prototype
-      Object.defineProperty(of, textOf(await this.evaluate(target.name, scope)), { value, writable: true, enumerable: true, configurable: true });
+      Object.defineProperty(of, valueToString(await this.evaluate(target.name, scope)), { value, writable: true, enumerable: true, configurable: true });
     } else if (target.kind === "name") {
       const known = scope.get(target.name) ?? this.globals.get(target.name);
       if (known) known.value = value;

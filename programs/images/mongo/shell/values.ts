@@ -36,7 +36,7 @@ export class ScriptError extends Error {
 }
 
 export const isTrue = (value: ScriptValue): boolean => Boolean(value);
-export const textOf = (value: ScriptValue): string =>
+export const valueToString = (value: ScriptValue): string =>
   value instanceof ScriptObject
     ? value.text()
     : typeof value === "object" && value !== null
@@ -79,7 +79,7 @@ function listMethods(list: readonly ScriptValue[]): Readonly<Record<string, Meth
     every: async (run) => (await pick(run, false)).length === list.length,
     includes: (item) => list.includes(item),
     indexOf: (item) => list.indexOf(item),
-    join: (between = ",") => list.map(textOf).join(textOf(between)),
+    join: (between = ",") => list.map(valueToString).join(valueToString(between)),
     slice: (from, to) => list.slice(Number(from ?? 0), to === undefined ? undefined : Number(to)),
     concat: (...more) => list.concat(...(more as readonly ScriptValue[])),
     push: (...more) => (list as ScriptValue[]).push(...more),
@@ -87,12 +87,12 @@ function listMethods(list: readonly ScriptValue[]): Readonly<Record<string, Meth
 }
 
 const textMethods = (text: string): Readonly<Record<string, Method>> => ({
-  split: (between) => text.split(textOf(between)),
-  includes: (part) => text.includes(textOf(part)),
-  startsWith: (part) => text.startsWith(textOf(part)),
-  endsWith: (part) => text.endsWith(textOf(part)),
-  indexOf: (part) => text.indexOf(textOf(part)),
-  replace: (part, other) => text.replace(textOf(part), () => textOf(other)),
+  split: (between) => text.split(valueToString(between)),
+  includes: (part) => text.includes(valueToString(part)),
+  startsWith: (part) => text.startsWith(valueToString(part)),
+  endsWith: (part) => text.endsWith(valueToString(part)),
+  indexOf: (part) => text.indexOf(valueToString(part)),
+  replace: (part, other) => text.replace(valueToString(part), () => valueToString(other)),
   slice: (from, to) => text.slice(Number(from ?? 0), to === undefined ? undefined : Number(to)),
   trim: () => text.trim(),
   toLowerCase: () => text.toLowerCase(),
@@ -106,15 +106,15 @@ export function member(of: ScriptValue, name: string): ScriptValue {
   if (typeof of === "object" && Object.hasOwn(of, name)) return (of as Readonly<Record<string, ScriptValue>>)[name];
   const methods = typeof of === "string" ? textMethods(of) : Array.isArray(of) ? listMethods(of as readonly ScriptValue[]) : {};
   if (Object.hasOwn(methods, name)) return methods[name];
-  if (name === "toString" || name === "toISOString") return () => textOf(of);
-  if (name === "getTime" && isDocument(of)) return () => Date.parse(textOf(of));
+  if (name === "toString" || name === "toISOString") return () => valueToString(of);
+  if (name === "getTime" && isDocument(of)) return () => Date.parse(valueToString(of));
   return undefined;
 }
 
-export const numberOf = (value: ScriptValue): number => Number(typeof value === "object" ? textOf(value) : value);
+export const numberOf = (value: ScriptValue): number => Number(typeof value === "object" ? valueToString(value) : value);
 export const SIGNS: Readonly<Record<string, (left: ScriptValue, right: ScriptValue) => ScriptValue>> = {
   "==": (left, right) =>
-    left === right || (left ?? null) === (right ?? null) || (typeof left !== typeof right && left != null && right != null && textOf(left) === textOf(right)),
+    left === right || (left ?? null) === (right ?? null) || (typeof left !== typeof right && left != null && right != null && valueToString(left) === valueToString(right)),
   "!=": (left, right) => !SIGNS["=="](left, right),
   "===": (left, right) => left === right,
   "!==": (left, right) => left !== right,
@@ -122,7 +122,7 @@ export const SIGNS: Readonly<Record<string, (left: ScriptValue, right: ScriptVal
   ">": (left, right) => SIGNS["<"](right, left),
   "<=": (left, right) => !SIGNS["<"](right, left),
   ">=": (left, right) => !SIGNS["<"](left, right),
-  "+": (left, right) => (typeof left === "number" && typeof right === "number" ? left + right : textOf(left) + textOf(right)),
+  "+": (left, right) => (typeof left === "number" && typeof right === "number" ? left + right : valueToString(left) + valueToString(right)),
   "-": (left, right) => numberOf(left) - numberOf(right),
   "*": (left, right) => numberOf(left) * numberOf(right),
   "/": (left, right) => numberOf(left) / numberOf(right),

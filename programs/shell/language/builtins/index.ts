@@ -2,7 +2,7 @@
 import { inColumns } from "../../files/columns.js";
 import { decode } from "../bytes.js";
 import type { Dialect } from "../dialect.js";
-import { unsimulatedFault } from "../errors.js";
+import { unsimulatedError } from "../errors.js";
 import type { Shell } from "../shell.js";
 import { complete } from "./complete.js";
 import { echoed } from "./echo.js";
@@ -43,7 +43,7 @@ const formatted: ShellBuiltin = async (shell, args) => {
 };
 
 const help: ShellBuiltin = async ({ process, dialect }, args) => {
-  if (args.length > 1) throw unsimulatedFault("help for single commands");
+  if (args.length > 1) throw unsimulatedError("help for single commands");
   const names = builtinNames(dialect).sort();
   const width = process.descriptors.get(1)?.terminal?.columns ?? 80;
   const list = inColumns(
@@ -55,7 +55,7 @@ const help: ShellBuiltin = async ({ process, dialect }, args) => {
   return 0;
 };
 const lacking: ShellBuiltin = (_, [name]) => {
-  throw unsimulatedFault(name);
+  throw unsimulatedError(name);
 };
 /** For users who type. */
 const silent: ShellBuiltin = () => 0;

@@ -1,4 +1,4 @@
-import { type Signal, signalOf, SIGNALS, textOf } from "../../../kernel/signals.js";
+import { type Signal, signalOf, SIGNALS, describeSignal } from "../../../kernel/signals.js";
 import { reach, splitSignal } from "../../system/kill.js";
 import { of } from "../dialect.js";
 import { ShellError } from "../errors.js";
@@ -13,7 +13,7 @@ async function waitFor(shell: Shell, job: ShellJob): Promise<number> {
   if (status === undefined) return shell.traps.status;
   shell.jobs.forget(job);
   const { endedBy } = job.children[job.children.length - 1];
-  const text = endedBy && textOf(endedBy);
+  const text = endedBy && describeSignal(endedBy);
   if (text !== undefined && !shell.isBash) await shell.print(`${text}\n`);
   return status;
 }

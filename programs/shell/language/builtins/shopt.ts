@@ -1,4 +1,4 @@
-import { ShellError, unsimulatedFault } from "../errors.js";
+import { ShellError, unsimulatedError } from "../errors.js";
 import type { Shell } from "../shell.js";
 import { setOptions } from "./settings.js";
 import type { ShellBuiltin } from "./index.js";
@@ -40,7 +40,7 @@ export const shopt: ShellBuiltin = async (shell, args) => {
   let status = 0;
   for (const name of letters.includes("o") ? [] : names) {
     if (KNOWN.has(name)) continue;
-    if (UNSIMULATED.test(name)) throw unsimulatedFault(`shopt ${name}`);
+    if (UNSIMULATED.test(name)) throw unsimulatedError(`shopt ${name}`);
     await shell.complain(new ShellError(`${name}: invalid shell option name`));
     status = 1;
   }

@@ -5,7 +5,7 @@ import { allOf } from "../../streams.js";
 import { inputNeeded, toBytes } from "../bytes.js";
 import { RELATIONS } from "../order.js";
 import { LIBRARY } from "./functions.js";
-import { calculate, compare, type Decimal, read, root, textOf, toNumber, whole } from "./number.js";
+import { calculate, compare, type Decimal, read, root, formatDecimal, toNumber, whole } from "./number.js";
 import { type BcExpression, BcParser, type BcStatement } from "./parse.js";
 
 type BcVariable = Extract<BcExpression, { kind: "name" }>;
@@ -39,7 +39,7 @@ class Bc {
   }
 
   private show(value: Decimal): string {
-    return textOf(value, Math.min(16, Math.max(2, this.setting("obase", 10))));
+    return formatDecimal(value, Math.min(16, Math.max(2, this.setting("obase", 10))));
   }
 
   private write(text: string): Promise<void> {

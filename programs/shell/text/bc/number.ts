@@ -73,7 +73,7 @@ export function root(value: Decimal, scale: number): Decimal {
 }
 
 /** The number in a base. Up to base 16, digits above 9 are letters. */
-export function textOf(value: Decimal, base: number): string {
+export function formatDecimal(value: Decimal, base: number): string {
   const sign = value.digits < 0n ? "-" : "";
   const digits = value.digits < 0n ? -value.digits : value.digits;
   const [front, behind] = [digits / tens(value.scale), digits % tens(value.scale)];

@@ -1,6 +1,6 @@
 /** jq's functions that only read values. */
 import { strftime } from "../../dates.js";
-import { textOf } from "./formats.js";
+import { toJqString } from "./formats.js";
 import { compare, isArray, isObject, type JqJson, JsonError, type JsonObject, JsonReader, keysOf, typeOf, write } from "./json.js";
 import { JqError, shown } from "./operators.js";
 import { deletePaths, getKey, type JqPath, setPath } from "./paths.js";
@@ -146,7 +146,7 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "has/1": has,
   "contains/1": contains,
   "type/0": (value) => typeOf(value),
-  "tostring/0": textOf,
+  "tostring/0": toJqString,
   "tojson/0": (value) => write(value),
   "fromjson/0": fromJson,
   "tonumber/0": toNumber,

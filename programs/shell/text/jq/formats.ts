@@ -4,7 +4,7 @@ import { JqError, shown } from "./operators.js";
 const TSV: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };
 const HTML: Readonly<Record<string, string>> = { "<": "&lt;", ">": "&gt;", "&": "&amp;", "'": "&#39;", '"': "&quot;" };
 
-export const textOf = (value: JqJson): string => (typeof value === "string" ? value : write(value));
+export const toJqString = (value: JqJson): string => (typeof value === "string" ? value : write(value));
 
 function row(value: JqJson, kind: string, between: string, string: (text: string) => string): string {
   if (!isArray(value)) throw new JqError(`${shown(value)} cannot be ${kind}-formatted, only an array can be`);
@@ -41,5 +41,5 @@ const FORMATS: Readonly<Record<string, (text: string, value: JqJson) => string>>
 /** `@base64` and the like. */
 export function format(name: string, value: JqJson): string {
   if (!Object.hasOwn(FORMATS, name)) throw new JqError(`${name} is not a valid format (${typeOf(value)})`);
-  return FORMATS[name](textOf(value), value);
+  return FORMATS[name](toJqString(value), value);
 }

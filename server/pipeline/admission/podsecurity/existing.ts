@@ -3,15 +3,15 @@ import { storagePrefix } from "../../../../kinds/kind.js";
 import type { KubeObject } from "../../../../kinds/object.js";
 import { findingsOf, reasonsOf } from "../../../../kinds/podsecurity/evaluate.js";
 import { nameOf, type Standard } from "../../../../kinds/podsecurity/standards.js";
-import { objectOf } from "../../objects.js";
-import type { Deciding, RequestContext } from "../../types.js";
+import { decodeEntry } from "../../objects.js";
+import type { DecisionServices, RequestContext } from "../../types.js";
 import type { PodSecurityRules } from "./rules.js";
 
 const MAX_PODS = 3000;
 const MAX_MS = 1000;
 
 /** Warnings about existing pods that a standard forbids. The number of pods and the time for the check are limited. */
-export function warningsOfPods(rules: PodSecurityRules, namespace: string, standard: Standard, { patience }: RequestContext, services: Deciding): string[] {
+export function evaluatePodsInNamespace(rules: PodSecurityRules, namespace: string, standard: Standard, { deadline: patience }: RequestContext, services: DecisionServices): string[] {
   const began = performance.now();
   // at most half of the time that the client still waits
   const limit = Math.min(MAX_MS, patience ? (patience.until - began) / 2 : MAX_MS);
@@ -34,7 +34,7 @@ export function warningsOfPods(rules: PodSecurityRules, namespace: string, stand
   const others: KubeObject[] = [];
   for (const [i, entry] of entries.entries()) {
     if (i > 0 && !goesOn(others.length > 0 ? 0.5 : 1)) break;
-    const pod = objectOf(entry, pods);
+    const pod = decodeEntry(entry, pods);
     const controller = pod.metadata.ownerReferences?.find((owner) => owner.controller)?.uid;
     if (rules.runtimeClasses.has(pod.spec?.runtimeClassName)) total--;
     else if (controller && controllers.has(controller)) others.push(pod);
@@ -48,12 +48,12 @@ export function warningsOfPods(rules: PodSecurityRules, namespace: string, stand
   return [
     ...(checked < total ? [`new PodSecurity enforce level only checked against the first ${checked} of ${total} existing pods`] : []),
     ...(named.size > 0 ? [`existing pods in namespace "${namespace}" violate the new PodSecurity enforce level "${nameOf(standard)}"`] : []),
-    ...[...named].map(([reasons, names]) => `${nameFirst(names)}: ${reasons}`).sort(),
+    ...[...named].map(([reasons, names]) => `${summarizePodNames(names)}: ${reasons}`).sort(),
   ];
 }
 
 /** `a`, `a (and 1 other pod)`, `a (and 2 other pods)`, with the first name. */
-function nameFirst(names: readonly string[]): string {
+function summarizePodNames(names: readonly string[]): string {
   const first = names.reduce((least, name) => (name < least ? name : least));
   const others = names.length - 1;
   return others === 0 ? first : `${first} (and ${others} other ${others === 1 ? "pod" : "pods"})`;

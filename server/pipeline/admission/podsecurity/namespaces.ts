@@ -12,31 +12,31 @@ import {
 } from "../../../../kinds/podsecurity/standards.js";
 import { invalid } from "../../../errors.js";
 import { invalidKind } from "../../objects.js";
-import type { Deciding, RequestContext } from "../../types.js";
+import type { DecisionServices, RequestContext } from "../../types.js";
 import type { AdmissionAttributes } from "../types.js";
-import { warningsOfPods } from "./existing.js";
+import { evaluatePodsInNamespace } from "./existing.js";
 import type { PodSecurityRules } from "./rules.js";
 
 /** Refuses invalid labels, and warns about existing pods that the new policy would refuse. */
-export function judgeNamespace(rules: PodSecurityRules, a: AdmissionAttributes, ctx: RequestContext, services: Deciding): void {
+export function validateNamespace(rules: PodSecurityRules, a: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): void {
   const { metadata } = a.object as KubeObject;
   const { name = "", labels = {} } = metadata;
   const { policy, errors } = policyOf(labels, rules.defaults);
   const before = a.old && policyOf(a.old.metadata.labels, rules.defaults);
   // an update may keep invalid labels
-  if (errors.length > 0 && !(before && isSameFault(errors, before.errors))) throw invalid(invalidKind(a.kind), name, errors);
-  if (before && !isTightened(policy, before.policy)) return;
+  if (errors.length > 0 && !(before && hasSameErrors(errors, before.errors))) throw invalid(invalidKind(a.kind), name, errors);
+  if (before && !isEnforcementStricter(policy, before.policy)) return;
   if (rules.namespaces.has(name)) {
     const ignored = ignoredPolicy(policy, rules.defaults, labels);
     if (ignored !== undefined) ctx.warn(`namespace "${name}" is exempt from Pod Security, and the policy (${ignored}) will be ignored`);
-  } else if (before && !ctx.trusted) for (const warning of warningsOfPods(rules, name, policy.enforce, ctx, services)) ctx.warn(warning);
+  } else if (before && !ctx.trusted) for (const warning of evaluatePodsInNamespace(rules, name, policy.enforce, ctx, services)) ctx.warn(warning);
 }
 
-const isSameFault = (errors: NamespacePolicy["errors"], old: NamespacePolicy["errors"]): boolean =>
+const hasSameErrors = (errors: NamespacePolicy["errors"], old: NamespacePolicy["errors"]): boolean =>
   errors.length === old.length && errors.every(({ field, message }, i) => field === old[i]?.field && message === old[i]?.message);
 
 /** Whether the new policy may forbid pods that were allowed before. */
-function isTightened({ enforce: now }: ModeStandards, { enforce: old }: ModeStandards): boolean {
+function isEnforcementStricter({ enforce: now }: ModeStandards, { enforce: old }: ModeStandards): boolean {
   if (now.level === "privileged" || nameOf(now) === nameOf(old)) return false;
   return now.version !== old.version || isStricter(now.level, old.level);
 }

@@ -5,17 +5,17 @@ import { isFullyPrivileged, nameOf, policyOf, PREFIX, type Standard, type Namesp
 import type { Container, PodSpec, PodTemplateSpec } from "../../../../kinds/schema/api/core.v1.js";
 import { aggregate } from "../../../auth/authorizer.js";
 import { internalError } from "../../../errors.js";
-import type { Deciding, RequestContext } from "../../types.js";
-import { NAMESPACES, peek } from "../lookup.js";
-import { refusal } from "../refusal.js";
+import type { DecisionServices, RequestContext } from "../../types.js";
+import { NAMESPACES, lookupObject } from "../lookup.js";
+import { admissionForbidden } from "../refusal.js";
 import type { AdmissionAttributes } from "../types.js";
 import type { PodSecurityRules } from "./rules.js";
 
-type TemplateOf = (object: KubeObject) => PodTemplateSpec | undefined;
-const inSpec: TemplateOf = ({ spec }) => spec?.template;
+type PodTemplateExtractor = (object: KubeObject) => PodTemplateSpec | undefined;
+const inSpec: PodTemplateExtractor = ({ spec }) => spec?.template;
 
 /** Whose pods come of a template. */
-const TEMPLATES: Readonly<Record<string, TemplateOf>> = {
+const TEMPLATES: Readonly<Record<string, PodTemplateExtractor>> = {
   "/replicationcontrollers": inSpec,
   "/podtemplates": ({ template }) => template,
   "apps/replicasets": inSpec,
@@ -26,51 +26,51 @@ const TEMPLATES: Readonly<Record<string, TemplateOf>> = {
   "batch/cronjobs": ({ spec }) => spec?.jobTemplate?.spec?.template,
 };
 
-export const templateIn = ({ group, resource }: Kind): TemplateOf | undefined =>
+export const getTemplateExtractor = ({ group, resource }: Kind): PodTemplateExtractor | undefined =>
   group === "" || group === "apps" || group === "batch" ? TEMPLATES[`${group}/${resource}`] : undefined;
 
 /** Subresources that do not change what a pod is made of. */
 const IGNORED = new Set(["exec", "attach", "binding", "eviction", "log", "portforward", "proxy", "status"]);
 
-const note = (ctx: RequestContext, key: string, value: string): void => ctx.annotate?.(PREFIX + key, value);
+const addAuditAnnotation = (ctx: RequestContext, key: string, value: string): void => ctx.annotate?.(PREFIX + key, value);
 
 /** Refuses a pod that its namespace does not allow. */
-export function judgePod(rules: PodSecurityRules, a: AdmissionAttributes, ctx: RequestContext, services: Deciding): void {
+export function validatePod(rules: PodSecurityRules, a: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): void {
   if (IGNORED.has(a.subresource) || isExempt(rules, a, ctx)) return;
-  const namespace = peek(services, NAMESPACES, a.namespace);
+  const namespace = lookupObject(services, NAMESPACES, a.namespace);
   if (!namespace) throw internalError(`failed to lookup namespace "${a.namespace}"`);
   const wanted = policyOf(namespace.metadata.labels, rules.defaults);
   const pod = a.object as KubeObject;
-  if (wanted.errors.length === 0 && isFullyPrivileged(wanted.policy)) note(ctx, "enforce-policy", "privileged:latest");
-  else if (!a.old || isOtherPod(pod.spec, a.old.spec)) judge(rules, a, pod, wanted, ctx);
+  if (wanted.errors.length === 0 && isFullyPrivileged(wanted.policy)) addAuditAnnotation(ctx, "enforce-policy", "privileged:latest");
+  else if (!a.old || isSignificantPodUpdate(pod.spec, a.old.spec)) evaluatePod(rules, a, pod, wanted, ctx);
 }
 
 /** Warns of a template whose pods will be refused. */
-export function judgeTemplate(
+export function validatePodController(
   rules: PodSecurityRules,
   a: AdmissionAttributes,
   template: PodTemplateSpec | undefined,
   ctx: RequestContext,
-  services: Deciding,
+  services: DecisionServices,
 ): void {
   // no client would see the warning
   if ((ctx.trusted && !ctx.annotate) || isExempt(rules, a, ctx)) return;
-  const namespace = peek(services, NAMESPACES, a.namespace);
-  if (!namespace) note(ctx, "error", `failed to lookup namespace "${a.namespace}": namespaces "${a.namespace}" not found`);
+  const namespace = lookupObject(services, NAMESPACES, a.namespace);
+  if (!namespace) addAuditAnnotation(ctx, "error", `failed to lookup namespace "${a.namespace}": namespaces "${a.namespace}" not found`);
   if (!namespace || !template) return;
   const wanted = policyOf(namespace.metadata.labels, rules.defaults);
   const { audit, warn } = wanted.policy;
-  if (wanted.errors.length > 0 || audit.level !== "privileged" || warn.level !== "privileged") judge(rules, a, template, wanted, ctx);
+  if (wanted.errors.length > 0 || audit.level !== "privileged" || warn.level !== "privileged") evaluatePod(rules, a, template, wanted, ctx);
 }
 
 function isExempt({ namespaces, users }: PodSecurityRules, { namespace }: AdmissionAttributes, ctx: RequestContext): boolean {
   const why = namespaces.has(namespace) ? "namespace" : users.has(ctx.user.name) ? "user" : undefined;
-  if (why) note(ctx, "exempt", why);
+  if (why) addAuditAnnotation(ctx, "exempt", why);
   return why !== undefined;
 }
 
 /** Of what can change in a pod, only images and new ephemeral containers count. */
-function isOtherPod(now: PodSpec, old: PodSpec): boolean {
+function isSignificantPodUpdate(now: PodSpec, old: PodSpec): boolean {
   const isOther = (containers: readonly Container[] = [], before: readonly Container[] = []): boolean =>
     containers.length !== before.length || containers.some(({ image }, i) => image !== before[i]?.image);
   const known = (name: string | undefined) => old.ephemeralContainers?.find((container) => container.name === name);
@@ -83,15 +83,15 @@ function isOtherPod(now: PodSpec, old: PodSpec): boolean {
 
 type PodLike = Pick<PodTemplateSpec, "spec"> & { readonly metadata?: Pick<KubeObject["metadata"], "annotations"> };
 
-function judge(rules: PodSecurityRules, a: AdmissionAttributes, pod: PodLike, { policy, errors }: NamespacePolicy, ctx: RequestContext): void {
+function evaluatePod(rules: PodSecurityRules, a: AdmissionAttributes, pod: PodLike, { policy, errors }: NamespacePolicy, ctx: RequestContext): void {
   // a template is not refused: its pods are
   const isEnforced = pod === a.object;
   const { spec = { containers: [] }, metadata = {} } = pod;
   if (rules.runtimeClasses.has(spec.runtimeClassName)) {
-    note(ctx, "exempt", "runtimeClass");
+    addAuditAnnotation(ctx, "exempt", "runtimeClass");
     return;
   }
-  if (errors.length > 0) note(ctx, "error", `Failed to parse policy: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}`);
+  if (errors.length > 0) addAuditAnnotation(ctx, "error", `Failed to parse policy: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}`);
   const known = new Map<string, string>();
   /** What a standard has against the pod; "" for nothing. */
   const against = (standard: Standard): string => {
@@ -105,8 +105,8 @@ function judge(rules: PodSecurityRules, a: AdmissionAttributes, pod: PodLike, { 
     return found;
   };
   const { enforce, audit, warn } = policy;
-  if (isEnforced) note(ctx, "enforce-policy", nameOf(enforce));
-  if (ctx.annotate && against(audit)) note(ctx, "audit-violations", `would violate ${against(audit)}`);
-  if (isEnforced && against(enforce)) throw refusal(a, `violates ${against(enforce)}`);
+  if (isEnforced) addAuditAnnotation(ctx, "enforce-policy", nameOf(enforce));
+  if (ctx.annotate && against(audit)) addAuditAnnotation(ctx, "audit-violations", `would violate ${against(audit)}`);
+  if (isEnforced && against(enforce)) throw admissionForbidden(a, `violates ${against(enforce)}`);
   if (!ctx.trusted && against(warn)) ctx.warn(`would violate ${against(warn)}`);
 }

@@ -1,4 +1,4 @@
-import { defaultPolicy, type PodSecuritySettings, settingsFault } from "../../../../kinds/podsecurity/settings.js";
+import { defaultPolicy, type PodSecuritySettings, validatePodSecuritySettings } from "../../../../kinds/podsecurity/settings.js";
 import type { ModeStandards } from "../../../../kinds/podsecurity/standards.js";
 
 /** The cluster's settings in the form that the plugin needs. */
@@ -10,8 +10,8 @@ export interface PodSecurityRules {
 }
 
 /** Throws an error for invalid settings, with upstream's text. */
-export function rulesOf(settings: PodSecuritySettings): PodSecurityRules {
-  const fault = settingsFault(settings);
+export function compilePodSecurityRules(settings: PodSecuritySettings): PodSecurityRules {
+  const fault = validatePodSecuritySettings(settings);
   if (fault) throw new Error(`failed to apply admission: failed to initialize admission plugin "PodSecurity": ${fault}`);
   const { namespaces, usernames, runtimeClasses } = settings.exemptions ?? {};
   return { defaults: defaultPolicy(settings), namespaces: new Set(namespaces), users: new Set(usernames), runtimeClasses: new Set(runtimeClasses) };

@@ -1,11 +1,11 @@
 /** Which requests policies and bindings are about. Source: apiserver pkg/admission/plugin/policy/{matching/matching.go,generic/plugin.go}. */
 import type { Kind } from "../../../../kinds/kind.js";
 import type { KubeObject } from "../../../../kinds/object.js";
-import type { Deciding } from "../../types.js";
-import { NAMESPACES, peek } from "../lookup.js";
+import type { DecisionServices } from "../../types.js";
+import { NAMESPACES, lookupObject } from "../lookup.js";
 import type { AdmissionAttributes } from "../types.js";
-import { type WebhookRequest, areSelected, formFor, subjectOf } from "../webhooks/matching.js";
-import type { Constraints } from "./policies.js";
+import { type WebhookRequest, matchesSelectors, matchRules, toWebhookRequest } from "../webhooks/matching.js";
+import type { MatchConstraints } from "./policies.js";
 
 /** Policies and their bindings, and what is asked of the authenticator and the authorizer. Source: pkg/kubeapiserver/admission/exclusion. */
 const EXEMPT = new Set([
@@ -15,21 +15,21 @@ const EXEMPT = new Set([
 ]);
 
 /** Undefined where no policy is asked, whatever its rules say. */
-export const concernOf = (attributes: AdmissionAttributes): WebhookRequest | undefined =>
-  EXEMPT.has(`${attributes.kind.group}/${attributes.kind.resource}`) ? undefined : subjectOf(attributes);
+export const toPolicyRequest = (attributes: AdmissionAttributes): WebhookRequest | undefined =>
+  EXEMPT.has(`${attributes.kind.group}/${attributes.kind.resource}`) ? undefined : toWebhookRequest(attributes);
 
 /** The form of the resource that the constraints match; undefined where they do not match. Throws where a selector cannot be evaluated. */
-export function formMatched(constraints: Constraints, asked: WebhookRequest, services: Deciding): Kind | undefined {
+export function matchConstraints(constraints: MatchConstraints, asked: WebhookRequest, services: DecisionServices): Kind | undefined {
   const { object, kind } = asked.attributes;
   const { resourceRules = [], excludeResourceRules = [], matchPolicy } = constraints.resources;
-  const form = resourceRules.length === 0 ? kind : formFor(resourceRules, matchPolicy, asked, services);
-  if (!form || formFor(excludeResourceRules, matchPolicy, asked, services)) return undefined;
-  return areSelected(constraints, asked, object, services) ? form : undefined;
+  const form = resourceRules.length === 0 ? kind : matchRules(resourceRules, matchPolicy, asked, services);
+  if (!form || matchRules(excludeResourceRules, matchPolicy, asked, services)) return undefined;
+  return matchesSelectors(constraints, asked, object, services) ? form : undefined;
 }
 
 /** The namespace that a request is about something in. A Namespace is in none. */
-export function namespaceOf({ attributes, subject }: WebhookRequest, services: Deciding): KubeObject | undefined {
+export function getRequestNamespace({ attributes, subject }: WebhookRequest, services: DecisionServices): KubeObject | undefined {
   const { kind, type = kind } = attributes;
   if (subject.namespace === "" || (type.kind === "Namespace" && type.group === "")) return undefined;
-  return peek(services, NAMESPACES, subject.namespace);
+  return lookupObject(services, NAMESPACES, subject.namespace);
 }

@@ -1,24 +1,24 @@
 /** Sources: apiserver pkg/admission/plugin/policy/{generic/policy_dispatcher.go,mutating/dispatcher.go}. */
 import { mutatingAdmissionPolicy } from "../../../../kinds/admissionregistration/mutatingadmissionpolicy/index.js";
-import { MutationFault, Mutator } from "../../../../kinds/admissionregistration/mutatingadmissionpolicy/mutator.js";
+import { MutationError, Mutator } from "../../../../kinds/admissionregistration/mutatingadmissionpolicy/mutator.js";
 import { mutatingAdmissionPolicyBinding } from "../../../../kinds/admissionregistration/mutatingadmissionpolicybinding/index.js";
 import type { Kind } from "../../../../kinds/kind.js";
 import type { KubeObject } from "../../../../kinds/object.js";
 import type { MutatingAdmissionPolicySpec } from "../../../../kinds/schema/api/admissionregistration.v1.js";
 import type { Store } from "../../../../storage/store.js";
 import { ApiError } from "../../../errors.js";
-import type { Deciding, RequestContext } from "../../types.js";
-import { ReinvocationMemory } from "../memory.js";
-import { refusal } from "../refusal.js";
-import { earlyScopeOf, scopeOf, RequestValues } from "../scope.js";
+import type { DecisionServices, RequestContext } from "../../types.js";
+import { ReinvocationState } from "../memory.js";
+import { admissionForbidden } from "../refusal.js";
+import { createMatchConditionScope, createExpressionScope, RequestValues } from "../scope.js";
 import type { AdmissionPlugin, AdmissionAttributes, ReinvocationContext } from "../types.js";
 import { isSameType } from "../webhooks/call.js";
 import type { WebhookRequest } from "../webhooks/matching.js";
-import { VersionedAccessor, typeWanted } from "../webhooks/shown.js";
-import { concernOf, formMatched, namespaceOf } from "./matching.js";
-import { Misconfigured, paramKindOf, paramsFor } from "./params.js";
-import { patchedBy } from "./patching.js";
-import { type PolicyBinding, type AdmissionPolicy, policiesOf } from "./policies.js";
+import { VersionedAccessor, webhookObjectType } from "../webhooks/shown.js";
+import { toPolicyRequest, matchConstraints, getRequestNamespace } from "./matching.js";
+import { PolicyConfigError, resolveParamKind, collectParams } from "./params.js";
+import { applyPolicyPatch } from "./patching.js";
+import { type PolicyBinding, type AdmissionPolicy, createPolicySource } from "./policies.js";
 
 const NAME = "MutatingAdmissionPolicy";
 
@@ -26,14 +26,14 @@ type MutatingPolicy = AdmissionPolicy<MutatingAdmissionPolicySpec, Mutator>;
 
 /** Policies that can change the object. They run one after the other; each gets the changes of those before it. */
 export function mutatingPolicies(store: Store): AdmissionPlugin {
-  const policies = policiesOf(store, mutatingAdmissionPolicy, mutatingAdmissionPolicyBinding, (spec: MutatingAdmissionPolicySpec) => new Mutator(spec));
+  const policies = createPolicySource(store, mutatingAdmissionPolicy, mutatingAdmissionPolicyBinding, (spec: MutatingAdmissionPolicySpec) => new Mutator(spec));
   return {
     name: NAME,
-    asks: () => policies().length > 0,
+    hasWebhooks: () => policies().length > 0,
     admit(attributes, ctx, services, rounds) {
       const all = policies();
       if (all.length === 0 || ctx.starting || attributes.operation === "DELETE") return;
-      const asked = concernOf(attributes);
+      const asked = toPolicyRequest(attributes);
       if (asked) new PolicyDispatch(asked, ctx, services, rounds).run(all);
     },
   };
@@ -56,16 +56,16 @@ class PolicyDispatch {
   constructor(
     private readonly asked: WebhookRequest,
     private readonly ctx: RequestContext,
-    private readonly services: Deciding,
+    private readonly services: DecisionServices,
     private readonly rounds: ReinvocationContext,
   ) {
-    this.#changing = new VersionedAccessor(services, asked.attributes, rounds.isSecond, (text) => ctx.warn(text));
+    this.#changing = new VersionedAccessor(services, asked.attributes, rounds.isReinvoke, (text) => ctx.warn(text));
   }
 
   run(policies: readonly MutatingPolicy[]): void {
     const invocations = policies.flatMap((policy) => this.#invocations(policy));
     if (invocations.length > 0) this.#mutate(invocations);
-    if (this.#faults.length > 0) throw refusalFor(this.asked.attributes, this.#faults);
+    if (this.#faults.length > 0) throw policyErrorsToStatus(this.asked.attributes, this.#faults);
   }
 
   /** All invocations are determined before the first policy changes the object. */
@@ -73,14 +73,14 @@ class PolicyDispatch {
     const { definition, bindings } = policy;
     const { paramKind } = definition.spec;
     const found = this.#configured(policy, undefined, () => {
-      const form = formMatched(definition.constraints, this.asked, this.services);
-      return form && { form, params: paramKind && paramKindOf(paramKind, this.services) };
+      const form = matchConstraints(definition.constraints, this.asked, this.services);
+      return form && { form, params: paramKind && resolveParamKind(paramKind, this.services) };
     });
     if (!found) return [];
     return bindings.flatMap((binding) => {
       const params = this.#configured(policy, binding, () =>
-        !binding.constraints || formMatched(binding.constraints, this.asked, this.services)
-          ? paramsFor(found.params, binding.paramRef, this.asked.subject.namespace, this.services)
+        !binding.constraints || matchConstraints(binding.constraints, this.asked, this.services)
+          ? collectParams(found.params, binding.paramRef, this.asked.subject.namespace, this.services)
           : [],
       );
       return (params ?? []).map((param) => ({ policy, binding, form: found.form, param }));
@@ -91,7 +91,7 @@ class PolicyDispatch {
     try {
       return find();
     } catch (error) {
-      if (!(error instanceof Misconfigured || error instanceof ApiError)) throw error;
+      if (!(error instanceof PolicyConfigError || error instanceof ApiError)) throw error;
       this.#fault(policy, binding, `failed to configure ${binding ? "binding" : "policy"}: ${error.message}`, "Forbidden");
       return undefined;
     }
@@ -104,33 +104,33 @@ class PolicyDispatch {
 
   #mutate(invocations: readonly Invocation[]): void {
     const { attributes } = this.asked;
-    const memory = this.rounds.kept(NAME, () => new ReinvocationMemory());
-    if (this.rounds.isSecond) memory.recall(attributes);
+    const memory = this.rounds.kept(NAME, () => new ReinvocationState());
+    if (this.rounds.isReinvoke) memory.checkOutputChanged(attributes);
     let isMutated = false;
     for (const invocation of invocations) {
       const { policy, binding, param } = invocation;
       const { spec, name, evaluator } = policy.definition;
-      const wanted = evaluator.judge(earlyScopeOf(this.#told(invocation), attributes.kind, param));
+      const wanted = evaluator.judge(createMatchConditionScope(this.#told(invocation), attributes.kind, param));
       if (typeof wanted === "string") this.#fault(policy, binding, wanted, "Invalid");
       const id = `${name}/${binding.name}/${param?.metadata.namespace ?? ""}/${param?.metadata.name ?? ""}`;
       // the second round only repeats calls of the first one
-      if (wanted !== true || (this.rounds.isSecond && !memory.wants(id))) continue;
+      if (wanted !== true || (this.rounds.isReinvoke && !memory.shouldReinvoke(id))) continue;
       for (let i = 0; i < evaluator.count; i++) if (this.#patch(invocation, i)) isMutated = true;
-      if (spec.reinvocationPolicy === "IfNeeded") memory.asked(id);
+      if (spec.reinvocationPolicy === "IfNeeded") memory.markInvoked(id);
     }
     if (isMutated) {
       // a patch counts as a change, even if it changes nothing
-      memory.changed();
-      this.rounds.repeat();
-      this.rounds.written();
+      memory.requireReinvocation();
+      this.rounds.setShouldReinvoke();
+      this.rounds.markMutated();
       this.#changing.finish();
     }
-    if (!this.rounds.isSecond) memory.keep(attributes);
+    if (!this.rounds.isReinvoke) memory.saveOutput(attributes);
   }
 
   /** The request with the changes of earlier policies. */
   #told({ form }: Invocation): RequestValues {
-    return new RequestValues(this.asked, this.ctx, this.services, this.#changing.as(typeWanted(this.asked.attributes, form)));
+    return new RequestValues(this.asked, this.ctx, this.services, this.#changing.as(webhookObjectType(this.asked.attributes, form)));
   }
 
   /** Applies one mutation; returns whether this succeeded. */
@@ -143,17 +143,17 @@ class PolicyDispatch {
     try {
       const patch = policy.definition.evaluator.patch(
         index,
-        scopeOf(told, form, () => namespaceOf(this.asked, this.services), param),
+        createExpressionScope(told, form, () => getRequestNamespace(this.asked, this.services), param),
       );
-      const next = patchedBy(patch, type, object, this.services);
+      const next = applyPolicyPatch(patch, type, object, this.services);
       const { type: own = attributes.kind } = attributes;
       // upstream cannot convert its own types back from other versions
       if (type.schema.builtIn && !isSameType(own, type))
-        throw new MutationFault(`converting (${type.version}.${type.kind}) to (${own.version}.${own.kind}): unknown conversion`);
+        throw new MutationError(`converting (${type.version}.${type.kind}) to (${own.version}.${own.kind}): unknown conversion`);
       this.#changing.change(next);
       return true;
     } catch (error) {
-      if (!(error instanceof MutationFault)) throw error;
+      if (!(error instanceof MutationError)) throw error;
       this.#fault(policy, binding, error.message, "Invalid");
       return false;
     }
@@ -161,8 +161,8 @@ class PolicyDispatch {
 }
 
 /** A 403 with the error of the first policy, and those of all others as causes. */
-function refusalFor(attributes: AdmissionAttributes, faults: readonly { readonly message: string; readonly reason: string }[]): ApiError {
-  const { status } = refusal(attributes, "");
+function policyErrorsToStatus(attributes: AdmissionAttributes, faults: readonly { readonly message: string; readonly reason: string }[]): ApiError {
+  const { status } = admissionForbidden(attributes, "");
   const [first] = faults;
   return new ApiError({ ...status, ...first, details: { ...status.details, causes: faults.map(({ message }) => ({ message })) } });
 }

@@ -3,37 +3,37 @@ import type { Kind } from "../../../../kinds/kind.js";
 import { labelSelectorAsSelector } from "../../../../kinds/labels.js";
 import type { KubeObject } from "../../../../kinds/object.js";
 import type { ParamKind, ParamRef } from "../../../../kinds/schema/api/admissionregistration.v1.js";
-import type { Deciding } from "../../types.js";
-import { peek, peekAll } from "../lookup.js";
+import type { DecisionServices } from "../../types.js";
+import { lookupObject, lookupObjects } from "../lookup.js";
 
 /** A policy or a binding that cannot work; its failurePolicy decides what comes of it. */
-export class Misconfigured extends Error {}
+export class PolicyConfigError extends Error {}
 
 /** The kind that a policy's parameters are of. */
-export function paramKindOf({ apiVersion = "", kind = "" }: ParamKind, { kinds }: Deciding): Kind {
+export function resolveParamKind({ apiVersion = "", kind = "" }: ParamKind, { kinds }: DecisionServices): Kind {
   const [version = "", group = ""] = apiVersion.split("/").reverse();
   const found = kinds.findKind(group, version, kind);
-  if (!found) throw new Misconfigured(`failed to find resource referenced by paramKind: '${group}/${version}, Kind=${kind}'`);
+  if (!found) throw new PolicyConfigError(`failed to find resource referenced by paramKind: '${group}/${version}, Kind=${kind}'`);
   return found;
 }
 
 /** The objects to evaluate a policy with, one after another: `undefined` for once without any. `namespace` is that of the request. */
-export function paramsFor(kind: Kind | undefined, ref: ParamRef | undefined, namespace: string, services: Deciding): readonly (KubeObject | undefined)[] {
+export function collectParams(kind: Kind | undefined, ref: ParamRef | undefined, namespace: string, services: DecisionServices): readonly (KubeObject | undefined)[] {
   if (!kind || !ref) return [undefined];
-  if (!kind.namespaced && ref.namespace) throw new Misconfigured("paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
+  if (!kind.namespaced && ref.namespace) throw new PolicyConfigError("paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
   const within = kind.namespaced ? ref.namespace || namespace : "";
-  if (kind.namespaced && within === "") throw new Misconfigured("cannot use namespaced paramRef in policy binding that matches cluster-scoped resources");
+  if (kind.namespaced && within === "") throw new PolicyConfigError("cannot use namespaced paramRef in policy binding that matches cluster-scoped resources");
   const found = find(kind, ref, within, services);
   if (found.length === 0 && ref.parameterNotFoundAction === "Deny")
-    throw new Misconfigured("no params found for policy binding with `Deny` parameterNotFoundAction");
+    throw new PolicyConfigError("no params found for policy binding with `Deny` parameterNotFoundAction");
   return found;
 }
 
-function find(kind: Kind, { name, selector }: ParamRef, namespace: string, services: Deciding): readonly KubeObject[] {
+function find(kind: Kind, { name, selector }: ParamRef, namespace: string, services: DecisionServices): readonly KubeObject[] {
   if (name) {
-    const param = peek(services, kind, name, namespace);
+    const param = lookupObject(services, kind, name, namespace);
     return param ? [param] : [];
   }
   const selected = labelSelectorAsSelector(selector);
-  return peekAll(services, kind, namespace).filter(({ metadata }) => selected.matches(metadata.labels));
+  return lookupObjects(services, kind, namespace).filter(({ metadata }) => selected.matches(metadata.labels));
 }

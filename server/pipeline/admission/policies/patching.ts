@@ -1,32 +1,32 @@
 /** Applies the patch of a MutatingAdmissionPolicy to an object. Source: apiserver pkg/admission/plugin/policy/mutating: dispatcher.go dispatchOne, patch/. */
-import { MutationFault, type PolicyPatch } from "../../../../kinds/admissionregistration/mutatingadmissionpolicy/mutator.js";
+import { MutationError, type PolicyPatch } from "../../../../kinds/admissionregistration/mutatingadmissionpolicy/mutator.js";
 import { apiVersionOf } from "../../../../kinds/kind.js";
 import type { KubeObject } from "../../../../kinds/object.js";
 import { decodeLoosely, decodeValue } from "../../../codec/decode.js";
 import { DecodeError } from "../../../codec/errors.js";
 import { internalError } from "../../../errors.js";
-import { canonicalOf } from "../../objects.js";
+import { canonicalize } from "../../objects.js";
 import { mergeConfiguration, Unfit } from "../../patch/apply/index.js";
-import { applyOperations, Failed, TestFailed } from "../../patch/jsonpatch.js";
-import type { Deciding } from "../../types.js";
+import { applyOperations, JsonPatchError, JsonPatchTestError } from "../../patch/jsonpatch.js";
+import type { DecisionServices } from "../../types.js";
 import type { ObjectType } from "../types.js";
 import { checkType } from "../webhooks/patching.js";
 
 type Operations = Extract<PolicyPatch, { operations: unknown }>["operations"];
 
 /** The object after the patch, with its defaults. Throws MutationFault when the patch cannot be applied, and an ApiError when the result is invalid. */
-export function patchedBy(patch: PolicyPatch, type: ObjectType, object: KubeObject, services: Deciding): KubeObject {
-  const next = canonicalOf(
+export function applyPolicyPatch(patch: PolicyPatch, type: ObjectType, object: KubeObject, services: DecisionServices): KubeObject {
+  const next = canonicalize(
     type,
-    "operations" in patch ? afterOperations(patch.operations, type, object) : applyMutation(patch.configuration, type, object, services),
+    "operations" in patch ? applyPatchOperations(patch.operations, type, object) : applyMutation(patch.configuration, type, object, services),
   );
   type.defaults?.(next);
   return next;
 }
 
-function applyMutation(configuration: Readonly<Record<string, unknown>>, type: ObjectType, object: KubeObject, { kinds }: Deciding): KubeObject {
+function applyMutation(configuration: Readonly<Record<string, unknown>>, type: ObjectType, object: KubeObject, { kinds }: DecisionServices): KubeObject {
   const { group, version, kind, schema } = type;
-  const fault = (why: string): MutationFault => new MutationFault(`error applying patch: ${why}`);
+  const fault = (why: string): MutationError => new MutationError(`error applying patch: ${why}`);
   // OpenAPI has no types that are only subresources of another group
   if (!kinds.findKind(group, version, kind))
     throw fault(`failed to convert patch object to typed object: no corresponding type for ${group}/${version}, Kind=${kind}`);
@@ -35,17 +35,17 @@ function applyMutation(configuration: Readonly<Record<string, unknown>>, type: O
     return schema.builtIn ? decodeLoosely(schema, next) : next;
   } catch (error) {
     if (error instanceof Unfit) throw fault(error.message);
-    throw error instanceof DecodeError ? new MutationFault(error.message) : error;
+    throw error instanceof DecodeError ? new MutationError(error.message) : error;
   }
 }
 
-function afterOperations(operations: Operations, type: ObjectType, object: KubeObject): KubeObject {
+function applyPatchOperations(operations: Operations, type: ObjectType, object: KubeObject): KubeObject {
   let next: KubeObject;
   try {
     next = applyOperations(object, operations);
   } catch (error) {
-    if (error instanceof TestFailed) return object;
-    throw error instanceof Failed ? new MutationFault(`JSON Patch: ${error.message}`) : error;
+    if (error instanceof JsonPatchTestError) return object;
+    throw error instanceof JsonPatchError ? new MutationError(`JSON Patch: ${error.message}`) : error;
   }
   try {
     checkType(type, next);

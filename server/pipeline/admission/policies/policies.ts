@@ -2,12 +2,12 @@
 import { type Kind, storagePrefix } from "../../../../kinds/kind.js";
 import type { MatchResources, ParamKind, ParamRef } from "../../../../kinds/schema/api/admissionregistration.v1.js";
 import type { KeyValue, Store } from "../../../../storage/store.js";
-import { objectOf } from "../../objects.js";
+import { decodeEntry } from "../../objects.js";
 import { cacheUntilChange } from "../followed.js";
 import { WebhookSelectors } from "../webhooks/matching.js";
 
 /** The match constraints of a policy or a binding. */
-export class Constraints extends WebhookSelectors {
+export class MatchConstraints extends WebhookSelectors {
   constructor(readonly resources: MatchResources) {
     super(resources);
   }
@@ -16,7 +16,7 @@ export class Constraints extends WebhookSelectors {
 export interface PolicyBinding {
   readonly name: string;
   /** Without its own constraints, a binding matches all requests that its policy matches. */
-  readonly constraints: Constraints | undefined;
+  readonly constraints: MatchConstraints | undefined;
   readonly paramRef: ParamRef | undefined;
   readonly validationActions: readonly string[];
 }
@@ -29,7 +29,7 @@ interface PolicySpec {
 
 /** A policy without its bindings, shared by all clusters that have the same stored version. */
 class PolicyDefinition<S extends PolicySpec, E> {
-  readonly constraints: Constraints;
+  readonly constraints: MatchConstraints;
   #evaluator: E | undefined;
 
   constructor(
@@ -37,7 +37,7 @@ class PolicyDefinition<S extends PolicySpec, E> {
     readonly spec: S,
     private readonly compile: (spec: S) => E,
   ) {
-    this.constraints = new Constraints(spec.matchConstraints ?? {});
+    this.constraints = new MatchConstraints(spec.matchConstraints ?? {});
   }
 
   /** Compiled when the first request needs it. */
@@ -55,17 +55,17 @@ export interface AdmissionPolicy<S extends PolicySpec, E> {
 /** Compiled policies by their stored entries, which forks share. */
 const definitions = new WeakMap<KeyValue, unknown>();
 
-function definitionOf<S extends PolicySpec, E>(entry: KeyValue, kind: Kind, compile: (spec: S) => E): PolicyDefinition<S, E> {
+function compilePolicy<S extends PolicySpec, E>(entry: KeyValue, kind: Kind, compile: (spec: S) => E): PolicyDefinition<S, E> {
   const known = definitions.get(entry) as PolicyDefinition<S, E> | undefined;
   if (known) return known;
-  const { metadata, spec } = objectOf(entry, kind);
+  const { metadata, spec } = decodeEntry(entry, kind);
   const made = new PolicyDefinition(metadata.name ?? "", (spec ?? {}) as S, compile);
   definitions.set(entry, made);
   return made;
 }
 
 /** Policies without bindings have no effect. Upstream has no order for policies; here they are sorted by name. */
-export function policiesOf<S extends PolicySpec, E>(
+export function createPolicySource<S extends PolicySpec, E>(
   store: Store,
   kind: Kind,
   bindingKind: Kind,
@@ -74,14 +74,14 @@ export function policiesOf<S extends PolicySpec, E>(
   return cacheUntilChange(store, [kind, bindingKind], () => {
     const bindings = new Map<string, PolicyBinding[]>();
     for (const entry of store.list(storagePrefix(bindingKind)).entries) {
-      const { metadata, spec = {} } = objectOf(entry, bindingKind);
+      const { metadata, spec = {} } = decodeEntry(entry, bindingKind);
       const { policyName, matchResources, paramRef, validationActions = [] } = spec;
-      const binding = { name: metadata.name ?? "", constraints: matchResources && new Constraints(matchResources), paramRef, validationActions };
+      const binding = { name: metadata.name ?? "", constraints: matchResources && new MatchConstraints(matchResources), paramRef, validationActions };
       bindings.set(policyName, [...(bindings.get(policyName) ?? []), binding]);
     }
     if (bindings.size === 0) return [];
     return store.list(storagePrefix(kind)).entries.flatMap((entry) => {
-      const definition = definitionOf(entry, kind, compile);
+      const definition = compilePolicy(entry, kind, compile);
       const own = bindings.get(definition.name);
       return own ? [{ definition, bindings: own }] : [];
     });

@@ -8,16 +8,16 @@ import type { KubeObject } from "../../../../kinds/object.js";
 import type { ValidatingAdmissionPolicySpec } from "../../../../kinds/schema/api/admissionregistration.v1.js";
 import type { Store } from "../../../../storage/store.js";
 import { ApiError } from "../../../errors.js";
-import type { Deciding, RequestContext } from "../../types.js";
-import { refusal } from "../refusal.js";
-import { earlyScopeOf, scopeOf, RequestValues } from "../scope.js";
+import type { DecisionServices, RequestContext } from "../../types.js";
+import { admissionForbidden } from "../refusal.js";
+import { createMatchConditionScope, createExpressionScope, RequestValues } from "../scope.js";
 import type { AdmissionPlugin, AdmissionAttributes, ObjectType } from "../types.js";
 import type { WebhookRequest } from "../webhooks/matching.js";
-import { note } from "../webhooks/notes.js";
-import { shownAs, typeWanted } from "../webhooks/shown.js";
-import { concernOf, formMatched, namespaceOf } from "./matching.js";
-import { Misconfigured, paramKindOf, paramsFor } from "./params.js";
-import { type PolicyBinding, type AdmissionPolicy, policiesOf } from "./policies.js";
+import { addAuditAnnotation } from "../webhooks/notes.js";
+import { toVersionedAttributes, webhookObjectType } from "../webhooks/shown.js";
+import { toPolicyRequest, matchConstraints, getRequestNamespace } from "./matching.js";
+import { PolicyConfigError, resolveParamKind, collectParams } from "./params.js";
+import { type PolicyBinding, type AdmissionPolicy, createPolicySource } from "./policies.js";
 
 type ValidatingPolicy = AdmissionPolicy<ValidatingAdmissionPolicySpec, PolicyValidator>;
 
@@ -26,7 +26,7 @@ const MAX_ANNOTATION = 10 * 1024;
 
 /** Policies that can refuse a request. All of them run, and the first refusal is returned. */
 export function validatingPolicies(store: Store): AdmissionPlugin {
-  const policies = policiesOf(
+  const policies = createPolicySource(
     store,
     validatingAdmissionPolicy,
     validatingAdmissionPolicyBinding,
@@ -34,13 +34,13 @@ export function validatingPolicies(store: Store): AdmissionPlugin {
   );
   return {
     name: "ValidatingAdmissionPolicy",
-    asks: () => policies().length > 0,
+    hasWebhooks: () => policies().length > 0,
     validate(attributes, ctx, services) {
       const all = policies();
       if (all.length === 0 || ctx.starting) return;
-      const asked = concernOf(attributes);
+      const asked = toPolicyRequest(attributes);
       if (!asked) return;
-      const inquiry = new Inquiry(asked, ctx, services);
+      const inquiry = new ValidatingPolicyDispatch(asked, ctx, services);
       for (const policy of all) inquiry.ask(policy);
       if (inquiry.refused) throw inquiry.refused;
     },
@@ -48,42 +48,42 @@ export function validatingPolicies(store: Store): AdmissionPlugin {
 }
 
 /** The 403 of a policy, or the code and reason that the policy sets. */
-function refusalBy(attributes: AdmissionAttributes, who: string, { message, reason }: Pick<PolicyViolation, "message" | "reason">): ApiError {
+function policyDeniedError(attributes: AdmissionAttributes, who: string, { message, reason }: Pick<PolicyViolation, "message" | "reason">): ApiError {
   const text = `ValidatingAdmissionPolicy ${who} denied request: ${message}`;
-  const { status } = refusal(attributes, text);
+  const { status } = admissionForbidden(attributes, text);
   const code = { Forbidden: 403, RequestEntityTooLarge: 413 }[reason] ?? 422;
   return new ApiError({ ...status, reason: reason || "Invalid", details: { ...status.details, causes: [{ message: text }] }, code });
 }
 
 /** One request that all policies check. */
-class Inquiry {
+class ValidatingPolicyDispatch {
   refused: ApiError | undefined;
   readonly #told = new Map<string, RequestValues>();
 
   constructor(
     private readonly asked: WebhookRequest,
     private readonly ctx: RequestContext,
-    private readonly services: Deciding,
+    private readonly services: DecisionServices,
   ) {}
 
   ask(policy: ValidatingPolicy): void {
     const { definition, bindings } = policy;
     const { spec, name } = definition;
     this.#configured(policy, undefined, () => {
-      const form = formMatched(definition.constraints, this.asked, this.services);
+      const form = matchConstraints(definition.constraints, this.asked, this.services);
       if (!form) return;
-      const paramKind = spec.paramKind && paramKindOf(spec.paramKind, this.services);
+      const paramKind = spec.paramKind && resolveParamKind(spec.paramKind, this.services);
       const annotations = new Map<string, Set<string>>();
       for (const binding of bindings)
         this.#configured(policy, binding, () => {
-          if (binding.constraints && !formMatched(binding.constraints, this.asked, this.services)) return;
-          for (const param of paramsFor(paramKind, binding.paramRef, this.asked.subject.namespace, this.services)) {
+          if (binding.constraints && !matchConstraints(binding.constraints, this.asked, this.services)) return;
+          for (const param of collectParams(paramKind, binding.paramRef, this.asked.subject.namespace, this.services)) {
             const judgement = this.#judge(definition.evaluator, form, param);
             this.#act(name, binding, judgement);
             for (const [key, value] of judgement.annotations) annotations.set(key, (annotations.get(key) ?? new Set()).add(shortenValue(value)));
           }
         });
-      for (const [key, values] of annotations) note(this.ctx, `${name}/${key}`, [...values].join(", "));
+      for (const [key, values] of annotations) addAuditAnnotation(this.ctx, `${name}/${key}`, [...values].join(", "));
     });
   }
 
@@ -92,17 +92,17 @@ class Inquiry {
     try {
       run();
     } catch (error) {
-      if (!(error instanceof Misconfigured || error instanceof ApiError)) throw error;
+      if (!(error instanceof PolicyConfigError || error instanceof ApiError)) throw error;
       const message = `failed to configure ${binding ? "binding" : "policy"}: ${error.message}`;
       if (definition.spec.failurePolicy !== "Ignore") this.#refuse(definition.name, binding, { message, reason: "" });
     }
   }
 
   #judge(validator: PolicyValidator, form: Kind, param: KubeObject | undefined): PolicyResult {
-    const told = this.#toldAs(typeWanted(this.asked.attributes, form));
+    const told = this.#toldAs(webhookObjectType(this.asked.attributes, form));
     return validator.judge(
-      scopeOf(told, form, () => namespaceOf(this.asked, this.services), param),
-      earlyScopeOf(told, this.asked.attributes.kind, param),
+      createExpressionScope(told, form, () => getRequestNamespace(this.asked, this.services), param),
+      createMatchConditionScope(told, this.asked.attributes.kind, param),
     );
   }
 
@@ -114,10 +114,10 @@ class Inquiry {
     try {
       const { attributes } = this.asked;
       // the object of a resource itself is in its final form by now
-      const shown = type === attributes.kind ? { type, object: attributes.object, old: attributes.old } : shownAs(this.services, attributes, type);
+      const shown = type === attributes.kind ? { type, object: attributes.object, old: attributes.old } : toVersionedAttributes(this.services, attributes, type);
       told = new RequestValues(this.asked, this.ctx, this.services, shown);
     } catch (error) {
-      throw error instanceof ApiError ? new Misconfigured(`failed to convert object version: ${error.message}`) : error;
+      throw error instanceof ApiError ? new PolicyConfigError(`failed to convert object version: ${error.message}`) : error;
     }
     this.#told.set(key, told);
     return told;
@@ -131,13 +131,13 @@ class Inquiry {
         if (action === "Deny") this.#refuse(policy, binding, refused);
         else if (action === "Warn") this.ctx.warn(`Validation failed for ValidatingAdmissionPolicy '${policy}' with binding '${binding.name}': ${message}`);
         else
-          note(this.ctx, FAILURE, goJson([{ message, policy, binding: binding.name, expressionIndex: index, validationActions: binding.validationActions }]));
+          addAuditAnnotation(this.ctx, FAILURE, goJson([{ message, policy, binding: binding.name, expressionIndex: index, validationActions: binding.validationActions }]));
       }
     for (const message of faults) this.#refuse(policy, binding, { message, reason: "" });
   }
 
   #refuse(policy: string, binding: PolicyBinding | undefined, why: Pick<PolicyViolation, "message" | "reason">): void {
-    this.refused ??= refusalBy(this.asked.attributes, binding ? `'${policy}' with binding '${binding.name}'` : `'${policy}'`, why);
+    this.refused ??= policyDeniedError(this.asked.attributes, binding ? `'${policy}' with binding '${binding.name}'` : `'${policy}'`, why);
   }
 }
 

@@ -11,16 +11,16 @@ import {
 import { quote } from "../../../../apimachinery/field.js";
 import { apiVersionOf, type Kind } from "../../../../kinds/kind.js";
 import type { KubeObject } from "../../../../kinds/object.js";
-import { knownReviewVersion, type ReviewVersion, reviewFault } from "../../../../kinds/reviews.js";
+import { knownReviewVersion, type ReviewVersion, validateReviewType } from "../../../../kinds/reviews.js";
 import { builtIn } from "../../../../kinds/schema/schema.js";
-import { inMapOrder } from "../../../codec/custom.js";
+import { withSortedKeys } from "../../../codec/custom.js";
 import { decodeLoosely } from "../../../codec/decode.js";
 import { storedText } from "../../../codec/encode.js";
 import { DecodeError } from "../../../codec/errors.js";
 import { type ApiError, badRequest, internalError } from "../../../errors.js";
-import { parseAnswer } from "../../../webhooks/answer.js";
-import { SimulatedService, UnusableAddress, type WebhookClient, WebhookError } from "../../../webhooks/post.js";
-import type { ExternalQuestion, RequestContext } from "../../types.js";
+import { parseWebhookResponse } from "../../../webhooks/answer.js";
+import { SimulatedServiceError, WebhookConfigError, type WebhookClient, WebhookError } from "../../../webhooks/post.js";
+import type { ExternalCall, RequestContext } from "../../types.js";
 import type { ObjectType } from "../types.js";
 import type { WebhookAccessor } from "./hooks.js";
 import type { WebhookRequest } from "./matching.js";
@@ -45,11 +45,11 @@ export interface VersionedAttributes {
   readonly old: KubeObject | undefined;
 }
 
-const textOf = ({ schema }: ObjectType, object: KubeObject | undefined): string | undefined =>
-  object && storedText(schema.builtIn ? object : inMapOrder(object));
+const serializeObject = ({ schema }: ObjectType, object: KubeObject | undefined): string | undefined =>
+  object && storedText(schema.builtIn ? object : withSortedKeys(object));
 
 /** The options of a request, as upstream has them: those of a patch are an update's, or a create's. */
-function optionsOf({ attributes }: WebhookRequest, { dryRun, options }: RequestContext): string | undefined {
+function serializeOptions({ attributes }: WebhookRequest, { dryRun, options }: RequestContext): string | undefined {
   const { operation } = attributes;
   if (operation === "CONNECT") return undefined;
   const kind = { CREATE: "CreateOptions", UPDATE: "UpdateOptions", DELETE: "DeleteOptions" }[operation];
@@ -60,7 +60,7 @@ function optionsOf({ attributes }: WebhookRequest, { dryRun, options }: RequestC
 }
 
 /** What a webhook is asked. `form` is the resource as its rules have it. */
-export function questionOf(asked: WebhookRequest, ctx: RequestContext, form: Kind, { type, object, old }: VersionedAttributes): AdmissionQuestion {
+export function createAdmissionRequest(asked: WebhookRequest, ctx: RequestContext, form: Kind, { type, object, old }: VersionedAttributes): AdmissionQuestion {
   const { attributes, name, subject } = asked;
   return {
     kind: type,
@@ -72,10 +72,10 @@ export function questionOf(asked: WebhookRequest, ctx: RequestContext, form: Kin
     namespace: subject.namespace,
     operation: subject.operation,
     user: ctx.user,
-    object: textOf(type, object),
-    old: textOf(type, old),
+    object: serializeObject(type, object),
+    old: serializeObject(type, old),
     dryRun: ctx.dryRun,
-    options: optionsOf(asked, ctx),
+    options: serializeOptions(asked, ctx),
   };
 }
 
@@ -91,7 +91,7 @@ export function ask(
   ctx: RequestContext,
   asking: WebhookCaller,
   round?: number,
-): ExternalQuestion<WebhookOutcome> {
+): ExternalCall<WebhookOutcome> {
   const mutating = round !== undefined;
   const { client, uid, counts } = asking;
   const { clientConfig, admissionReviewVersions, timeoutSeconds } = hook.webhook;
@@ -101,16 +101,16 @@ export function ask(
     if (!version) return { failure: "could not create admission objects: webhook does not accept known AdmissionReview versions (v1, v1beta1)" };
     const id = uid();
     try {
-      const review = await read(
-        await inTime(ctx, timeoutSeconds ?? 10, (seconds) => client.post(clientConfig, reviewText(version, id, question), seconds)),
+      const review = await decodeReview(
+        await withDeadline(ctx, timeoutSeconds ?? 10, (seconds) => client.post(clientConfig, reviewText(version, id, question), seconds)),
         version,
       );
       const verdict = verdictOf(review, version, id, mutating);
       return "fault" in verdict ? { failure: `received invalid webhook response: ${verdict.fault}` } : { verdict };
     } catch (error) {
       if (!(error instanceof WebhookError)) throw error;
-      if (error instanceof UnusableAddress) return { failure: `could not get REST client: ${error.message}` };
-      return { failure: `failed to call webhook: ${error.message}`, ...(error instanceof SimulatedService ? { warning: error.warning } : {}) };
+      if (error instanceof WebhookConfigError) return { failure: `could not get REST client: ${error.message}` };
+      return { failure: `failed to call webhook: ${error.message}`, ...(error instanceof SimulatedServiceError ? { warning: error.warning } : {}) };
     }
   };
   return {
@@ -125,7 +125,7 @@ export function ask(
 }
 
 /** Asks for an answer within so many seconds. The client may not wait so long. */
-async function inTime<T>({ patience }: RequestContext, seconds: number, ask: (seconds: number) => Promise<T>): Promise<T> {
+async function withDeadline<T>({ deadline: patience }: RequestContext, seconds: number, ask: (seconds: number) => Promise<T>): Promise<T> {
   const left = patience ? patience.until - performance.now() : Number.POSITIVE_INFINITY;
   if (!patience || left >= seconds * 1000) return ask(seconds);
   let timer: NodeJS.Timeout | undefined;
@@ -135,9 +135,9 @@ async function inTime<T>({ patience }: RequestContext, seconds: number, ask: (se
   return Promise.race([ask(Math.max(1, Math.ceil(left / 1000))), over]).finally(() => clearTimeout(timer));
 }
 
-async function read(text: string, version: ReviewVersion): Promise<Reviewed> {
-  const value = await parseAnswer(text);
-  const fault = reviewFault(value, ADMISSION_GROUP, "AdmissionReview", version);
+async function decodeReview(text: string, version: ReviewVersion): Promise<Reviewed> {
+  const value = await parseWebhookResponse(text);
+  const fault = validateReviewType(value, ADMISSION_GROUP, "AdmissionReview", version);
   if (fault !== undefined) throw new WebhookError(fault);
   try {
     return decodeLoosely(REVIEW, value) as Reviewed;
@@ -147,7 +147,7 @@ async function read(text: string, version: ReviewVersion): Promise<Reviewed> {
 }
 
 /** A webhook gave no answer that could be used, which its failurePolicy may forgive. Source: webhook.ErrCallingWebhook. */
-export class NoAnswer extends Error {
+export class WebhookCallError extends Error {
   constructor(
     message: string,
     /** Set where the webhook's service is only simulated: the request then goes on, and the client gets this warning. */

@@ -2,7 +2,7 @@
 import { MatchConditions } from "../../../../kinds/admissionregistration/conditions.js";
 import { type Kind, storagePrefix } from "../../../../kinds/kind.js";
 import type { Store } from "../../../../storage/store.js";
-import { objectOf } from "../../objects.js";
+import { decodeEntry } from "../../objects.js";
 import { cacheUntilChange } from "../followed.js";
 import { WebhookSelectors } from "./matching.js";
 import type { Webhook } from "../../../../kinds/admissionregistration/webhooks.js";
@@ -38,16 +38,16 @@ export class WebhookAccessor extends WebhookSelectors {
 }
 
 /** The webhooks in all configurations of a kind. */
-export function hooksOf(store: Store, kind: Kind): () => readonly WebhookAccessor[] {
+export function createWebhookSource(store: Store, kind: Kind): () => readonly WebhookAccessor[] {
   return cacheUntilChange(store, [kind], () =>
     store.list(storagePrefix(kind)).entries.flatMap((entry) => {
-      const { metadata, webhooks } = objectOf(entry, kind);
-      return hooksIn(metadata.name ?? "", webhooks ?? []);
+      const { metadata, webhooks } = decodeEntry(entry, kind);
+      return createAccessors(metadata.name ?? "", webhooks ?? []);
     }),
   );
 }
 
-function hooksIn(configuration: string, webhooks: readonly Webhook[]): WebhookAccessor[] {
+function createAccessors(configuration: string, webhooks: readonly Webhook[]): WebhookAccessor[] {
   const seen = new Map<string, number>();
   return webhooks.map((webhook) => {
     const before = seen.get(webhook.name) ?? 0;

@@ -6,8 +6,8 @@ import type { KubeObject } from "../../../../kinds/object.js";
 import type { MatchResources, NamedRuleWithOperations as Rule } from "../../../../kinds/schema/api/admissionregistration.v1.js";
 import { ApiError, internalError, notFound } from "../../../errors.js";
 import { hasSubresource } from "../../strategy.js";
-import type { Deciding } from "../../types.js";
-import { NAMESPACES, peek } from "../lookup.js";
+import type { DecisionServices } from "../../types.js";
+import { NAMESPACES, lookupObject } from "../lookup.js";
 import type { AdmissionAttributes } from "../types.js";
 import type { WebhookAccessor } from "./hooks.js";
 
@@ -39,10 +39,10 @@ export interface WebhookRequest {
 const isNamespaces = ({ kind }: AdmissionAttributes): boolean => kind.resource === "namespaces" && kind.group === "";
 
 /** Undefined where no webhook is asked, whatever its rules say. */
-export const askedOf = (attributes: AdmissionAttributes): WebhookRequest | undefined =>
-  isExempt(attributes.type ?? attributes.kind) ? undefined : subjectOf(attributes);
+export const toNonExemptRequest = (attributes: AdmissionAttributes): WebhookRequest | undefined =>
+  isExempt(attributes.type ?? attributes.kind) ? undefined : toWebhookRequest(attributes);
 
-export function subjectOf(attributes: AdmissionAttributes): WebhookRequest {
+export function toWebhookRequest(attributes: AdmissionAttributes): WebhookRequest {
   const { operation, kind, subresource, object } = attributes;
   const { group, version, resource } = kind;
   // a name that is still to be generated is none
@@ -52,23 +52,23 @@ export function subjectOf(attributes: AdmissionAttributes): WebhookRequest {
 }
 
 /** The other versions and groups in which the resource is there, too. */
-function equivalents({ kind, subresource }: AdmissionAttributes, { kinds }: Deciding): readonly Kind[] {
+function equivalentResources({ kind, subresource }: AdmissionAttributes, { kinds }: DecisionServices): readonly Kind[] {
   // also those that are not served
   const forms = kind.versions ? kind.versions.all : kinds.hasForms(kind) ? kinds.all.filter((other) => storedKind(other) === storedKind(kind)) : [];
   return forms.filter((other) => apiVersionOf(other) !== apiVersionOf(kind) && hasSubresource(other, subresource));
 }
 
 /** The form of the resource that rules are about; earlier rules win. Those of policies may name objects. */
-export function formFor(
+export function matchRules(
   rules: readonly Rule[],
   matchPolicy: string | undefined,
   { attributes, name, subject }: WebhookRequest,
-  services: Deciding,
+  services: DecisionServices,
 ): Kind | undefined {
   const matches = (rule: Rule, of: AdmissionSubject): boolean => matchesRule(rule, of) && (!rule.resourceNames?.length || rule.resourceNames.includes(name));
   if (rules.some((rule) => matches(rule, subject))) return attributes.kind;
   if (matchPolicy !== "Equivalent" || rules.length === 0) return undefined;
-  const others = equivalents(attributes, services);
+  const others = equivalentResources(attributes, services);
   for (const rule of others.length > 0 ? rules : [])
     for (const other of others) if (matches(rule, { ...subject, group: other.group, version: other.version, resource: other.resource })) return other;
   return undefined;
@@ -86,11 +86,11 @@ function matchSelector(selectorOf: () => Selector, matches: (selector: Selector)
 }
 
 /** A Namespace counts by its own labels, as they will be. Source: predicates/namespace. */
-function isInNamespace(
+function matchesNamespaceSelector(
   selectors: WebhookSelectors,
   { attributes, subject }: WebhookRequest,
   object: KubeObject | undefined,
-  services: Deciding,
+  services: DecisionServices,
 ): boolean | ApiError {
   const { resource, namespace, operation, subresource } = subject;
   if (namespace === "" && resource !== "namespaces") return true;
@@ -98,29 +98,29 @@ function isInNamespace(
     () => selectors.namespaces,
     (selector) => {
       if (resource === "namespaces" && subresource === "" && operation !== "DELETE") return selector.matches(object?.metadata.labels ?? {});
-      const found = isNamespaces(attributes) && attributes.old ? attributes.old : peek(services, NAMESPACES, namespace);
+      const found = isNamespaces(attributes) && attributes.old ? attributes.old : lookupObject(services, NAMESPACES, namespace);
       return found ? selector.matches(found.metadata.labels ?? {}) : notFound({ group: "", resource: "namespaces" }, namespace);
     },
   );
 }
 
 /** Source: predicates/object. Options of a connection have no labels. */
-const isSelected = (selectors: WebhookSelectors, object: KubeObject | undefined, old: KubeObject | undefined): boolean | ApiError =>
+const matchesObjectSelector = (selectors: WebhookSelectors, object: KubeObject | undefined, old: KubeObject | undefined): boolean | ApiError =>
   matchSelector(
     () => selectors.objects,
     (selector) => [object, old].some((each) => each?.metadata !== undefined && selector.matches(each.metadata.labels ?? {})),
   );
 
 /** Whether both selectors match. Throws where one cannot be evaluated and the other one matches. */
-export function areSelected(selectors: WebhookSelectors, asked: WebhookRequest, object: KubeObject | undefined, services: Deciding): boolean {
-  const answers = [isInNamespace(selectors, asked, object, services), isSelected(selectors, object, asked.attributes.old)];
+export function matchesSelectors(selectors: WebhookSelectors, webhookRequest: WebhookRequest, object: KubeObject | undefined, services: DecisionServices): boolean {
+  const answers = [matchesNamespaceSelector(selectors, webhookRequest, object, services), matchesObjectSelector(selectors, object, webhookRequest.attributes.old)];
   if (answers.includes(false)) return false;
   for (const answer of answers) if (answer instanceof ApiError) throw answer;
   return true;
 }
 
 /** The form of the resource in which a webhook is asked about a request; undefined when it is not. `object` is as the webhooks before it have left it. */
-export function formWanted(hook: WebhookAccessor, asked: WebhookRequest, object: KubeObject | undefined, services: Deciding): Kind | undefined {
-  const form = formFor(hook.webhook.rules ?? [], hook.webhook.matchPolicy, asked, services);
-  return form && areSelected(hook, asked, object, services) ? form : undefined;
+export function matchWebhook(hook: WebhookAccessor, webhookRequest: WebhookRequest, object: KubeObject | undefined, services: DecisionServices): Kind | undefined {
+  const form = matchRules(hook.webhook.rules ?? [], hook.webhook.matchPolicy, webhookRequest, services);
+  return form && matchesSelectors(hook, webhookRequest, object, services) ? form : undefined;
 }

@@ -6,19 +6,19 @@ import { goJson } from "../../../../apimachinery/gojson.js";
 import { apiVersionOf } from "../../../../kinds/kind.js";
 import type { KubeObject } from "../../../../kinds/object.js";
 import { schemaOfKind } from "../../../../kinds/schema/index.js";
-import { inMapOrder } from "../../../codec/custom.js";
+import { withSortedKeys } from "../../../codec/custom.js";
 import { decodeLoosely } from "../../../codec/decode.js";
 import { DecodeError } from "../../../codec/errors.js";
 import { parsePatch } from "../../../codec/json.js";
 import { bareError, internalError } from "../../../errors.js";
-import { canonicalOf, equalButForEmpty } from "../../objects.js";
-import { applyOperations, Failed } from "../../patch/jsonpatch.js";
+import { canonicalize, equalIgnoringEmpty } from "../../objects.js";
+import { applyOperations, JsonPatchError } from "../../patch/jsonpatch.js";
 import type { ObjectType } from "../types.js";
-import { NoAnswer, type VersionedAttributes } from "./call.js";
+import { WebhookCallError, type VersionedAttributes } from "./call.js";
 
 type JsonPatchOperation = Readonly<Record<string, unknown>>;
 
-interface Patched {
+interface WebhookPatchResult {
   readonly object: KubeObject;
   readonly operations: readonly (JsonPatchOperation | null)[];
   /** Whether the object differs after the patch. */
@@ -26,8 +26,8 @@ interface Patched {
 }
 
 /** Source: jsonpatch.DecodePatch. */
-function operationsIn(text: string): readonly (JsonPatchOperation | null)[] {
-  const undecodable = (why: string): NoAnswer => new NoAnswer(`received undecodable patch in webhook response: ${why}`);
+function decodePatch(text: string): readonly (JsonPatchOperation | null)[] {
+  const undecodable = (why: string): WebhookCallError => new WebhookCallError(`received undecodable patch in webhook response: ${why}`);
   let value: unknown;
   try {
     value = parsePatch(text);
@@ -44,7 +44,7 @@ function operationsIn(text: string): readonly (JsonPatchOperation | null)[] {
 /** Refuses a patch that changes the type of the object. A missing apiVersion or kind keeps its value. */
 export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: KubeObject): void {
   if (!type.schema.builtIn) {
-    if (!kind || !apiVersion) throw internalError(`Object 'Kind' is missing in '${goJson(inMapOrder({ apiVersion, kind, ...rest }))}'`);
+    if (!kind || !apiVersion) throw internalError(`Object 'Kind' is missing in '${goJson(withSortedKeys({ apiVersion, kind, ...rest }))}'`);
     return;
   }
   const [version = "", group = ""] = (apiVersion || apiVersionOf(type)).split("/").reverse();
@@ -64,20 +64,20 @@ export function applyWebhookPatch(
   { type, object }: VersionedAttributes,
   { patch, patchType }: AdmissionVerdict,
   hasExactTimes: boolean,
-): Patched | undefined {
-  const operations = patch === "" ? [] : operationsIn(patch);
+): WebhookPatchResult | undefined {
+  const operations = patch === "" ? [] : decodePatch(patch);
   if (operations.length === 0) return undefined;
   if (!object) throw internalError(`admission webhook ${quote(webhook)} attempted to modify the object, which is not supported for this operation`);
-  if (patchType !== "JSONPatch") throw new NoAnswer(`unsupported patch type ${quote(patchType)}`);
+  if (patchType !== "JSONPatch") throw new WebhookCallError(`unsupported patch type ${quote(patchType)}`);
   try {
     const next = applyOperations(object, operations);
     checkType(type, next);
     // upstream drops unknown fields of custom objects only when it reads them from storage
-    const read = canonicalOf(type, type.schema.builtIn ? decodeLoosely(type.schema, next) : next);
-    const isChanged = hasExactTimes || !equalButForEmpty(object, read);
+    const read = canonicalize(type, type.schema.builtIn ? decodeLoosely(type.schema, next) : next);
+    const isChanged = hasExactTimes || !equalIgnoringEmpty(object, read);
     type.defaults?.(read);
     return { object: read, operations, isChanged };
   } catch (error) {
-    throw error instanceof Failed || error instanceof DecodeError ? internalError(error.message) : error;
+    throw error instanceof JsonPatchError || error instanceof DecodeError ? internalError(error.message) : error;
   }
 }

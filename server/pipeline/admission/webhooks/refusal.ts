@@ -3,7 +3,7 @@ import { quote } from "../../../../apimachinery/field.js";
 import type { Status as Given } from "../../../../kinds/schema/api/meta.v1.js";
 import { ApiError, type Status } from "../../../errors.js";
 
-export function deniedBy(webhook: string, result: Given = {}): ApiError {
+export function webhookDeniedError(webhook: string, result: Given = {}): ApiError {
   const { message, reason, details, metadata, status: outcome, code = 0 } = result;
   const denied = `admission webhook ${quote(webhook)} denied the request`;
   const status: Status = {

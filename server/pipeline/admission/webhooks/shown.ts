@@ -2,32 +2,32 @@
 import { apiVersionOf, convert, isConvertedOutside, type Kind } from "../../../../kinds/kind.js";
 import type { KubeObject } from "../../../../kinds/object.js";
 import { ApiError, internalError } from "../../../errors.js";
-import { canonicalOf, copyToEdit } from "../../objects.js";
-import { convertedFor } from "../../outside.js";
-import { managedFault } from "../../patch/apply/index.js";
-import type { Deciding } from "../../types.js";
+import { canonicalize, copyToEdit } from "../../objects.js";
+import { convertInDecision } from "../../outside.js";
+import { validateManagedFields } from "../../patch/apply/index.js";
+import type { DecisionServices } from "../../types.js";
 import type { AdmissionAttributes, ObjectType } from "../types.js";
 import { isSameType, type VersionedAttributes } from "./call.js";
 
 /** An object in another version of its kind. A failure is an internal error. */
-function convertForWebhook(services: Deciding, object: KubeObject, from: Kind, to: Kind): KubeObject {
-  if (from.schema.builtIn) return canonicalOf(to, convert(object, from, to));
+function convertForWebhook(services: DecisionServices, object: KubeObject, from: Kind, to: Kind): KubeObject {
+  if (from.schema.builtIn) return canonicalize(to, convert(object, from, to));
   if (!isConvertedOutside(from)) return { ...object, apiVersion: apiVersionOf(to) };
   try {
     // the answer is cached for the next decision, but the copy may become the object of the request
-    return copyToEdit(convertedFor(services, object, to));
+    return copyToEdit(convertInDecision(services, object, to));
   } catch (error) {
     throw error instanceof ApiError ? internalError(error.message) : error;
   }
 }
 
 /** The type in which a webhook gets the object. For some subresources it is the same in all versions of the resource. */
-export const typeWanted = ({ type }: AdmissionAttributes, form: Kind): ObjectType => type ?? form;
+export const webhookObjectType = ({ type }: AdmissionAttributes, form: Kind): ObjectType => type ?? form;
 
 /** The objects of a request in another type. */
-export function shownAs(services: Deciding, { kind, type: own = kind, object, old }: AdmissionAttributes, type: ObjectType): VersionedAttributes {
+export function toVersionedAttributes(services: DecisionServices, { kind, type: own = kind, object, old }: AdmissionAttributes, type: ObjectType): VersionedAttributes {
   const inType = (one: KubeObject | undefined): KubeObject | undefined =>
-    one && (isSameType(own, type) ? canonicalOf(type, one) : convertForWebhook(services, one, kind, type as Kind));
+    one && (isSameType(own, type) ? canonicalize(type, one) : convertForWebhook(services, one, kind, type as Kind));
   return { type, object: inType(object), old: inType(old) };
 }
 
@@ -47,7 +47,7 @@ export class VersionedAccessor {
   hasExactTimes: boolean;
 
   constructor(
-    private readonly services: Deciding,
+    private readonly services: DecisionServices,
     private readonly attributes: AdmissionAttributes,
     isSecondRound: boolean,
     private readonly warn: (text: string) => void,
@@ -65,7 +65,7 @@ export class VersionedAccessor {
   as(type: ObjectType): VersionedAttributes {
     if (!this.#shown || !isSameType(this.#shown.type, type)) {
       this.finish();
-      this.#shown = shownAs(this.services, this.attributes, type);
+      this.#shown = toVersionedAttributes(this.services, this.attributes, type);
     }
     return this.#shown;
   }
@@ -84,7 +84,7 @@ export class VersionedAccessor {
     const { managedFields } = object.metadata;
     replace(object, isSameType(own, type) ? changed : convertForWebhook(this.services, changed, type as Kind, kind));
     this.#isChanged = false;
-    const fault = managedFault(object.metadata.managedFields);
+    const fault = validateManagedFields(object.metadata.managedFields);
     if (fault === undefined) return;
     object.metadata.managedFields = managedFields;
     this.warn(`.metadata.managedFields was in an invalid state after admission; this could be caused by ${CAUSE}; please fix your requests: ${fault}`);

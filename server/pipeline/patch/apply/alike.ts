@@ -16,7 +16,7 @@ const MAX_TEXT = 8192;
  * The parts of a value that its field set can depend on, as text. Lists are included completely, because any field may identify their items. Elsewhere only the
  * keys matter, and for scalars their type and whether they are zero. Undefined for values that are too large.
  */
-function shapeOf(value: unknown): string | undefined {
+function shapeKey(value: unknown): string | undefined {
   switch (typeof value) {
     case "string":
       return value === "" ? "z" : "s";
@@ -36,7 +36,7 @@ function shapeOf(value: unknown): string | undefined {
   for (const key in value) {
     const each = (value as Record<string, unknown>)[key];
     if (each === undefined) continue;
-    const shape = shapeOf(each);
+    const shape = shapeKey(each);
     if (shape === undefined || text.length > MAX_TEXT) return undefined;
     text += `${JSON.stringify(key)}:${shape},`;
   }
@@ -44,8 +44,8 @@ function shapeOf(value: unknown): string | undefined {
 }
 
 /** The field set of a new object: cached, or made by `make`, which must depend on nothing else. */
-export function fieldsOfNew(schema: KindSchema, subresource: string, object: KubeObject, make: () => FieldSet): FieldSet {
-  const shape = shapeOf(object);
+export function cachedFieldSet(schema: KindSchema, subresource: string, object: KubeObject, make: () => FieldSet): FieldSet {
+  const shape = shapeKey(object);
   if (shape === undefined) return make();
   const text = `${schema.name} ${subresource} ${shape}`;
   const before = known.get(text);
@@ -59,14 +59,14 @@ export function fieldsOfNew(schema: KindSchema, subresource: string, object: Kub
 }
 
 /** By a manager's set: the fields that it took last, and the result. That is held weakly, or a set would keep all that have grown out of it. */
-const grown = new WeakMap<FieldSet, { readonly taken: FieldSet; readonly all: WeakRef<FieldSet> }>();
+const unionCache = new WeakMap<FieldSet, { readonly taken: FieldSet; readonly all: WeakRef<FieldSet> }>();
 
 /** A manager's fields with those that it has taken. Similar objects mostly get the same change, and then share the result and its encoded form. */
-export function fieldsWith(owned: FieldSet, taken: FieldSet): FieldSet {
-  const before = grown.get(owned);
+export function cachedUnion(owned: FieldSet, taken: FieldSet): FieldSet {
+  const before = unionCache.get(owned);
   const known = before && equal(before.taken, taken) ? before.all.deref() : undefined;
   if (known) return known;
   const all = union(owned, taken);
-  if (all !== owned) grown.set(owned, { taken, all: new WeakRef(all) });
+  if (all !== owned) unionCache.set(owned, { taken, all: new WeakRef(all) });
   return all;
 }

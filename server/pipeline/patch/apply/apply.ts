@@ -8,15 +8,15 @@ import { isObject } from "../../../../kinds/gofmt.js";
 import { valueAt, withoutFields } from "../../../../kinds/releases/fields.js";
 import { NEWEST, type Release } from "../../../../kinds/releases/index.js";
 import { bareName } from "../../../../kinds/schema/index.js";
-import { type ApiError, badRequest, bareError, custom } from "../../../errors.js";
+import { type ApiError, badRequest, bareError, customError } from "../../../errors.js";
 import { compare } from "./compare.js";
 import { difference, type FieldSet, has } from "./fieldset.js";
 import { printPath } from "./fieldsv1.js";
 import { findTypeMismatches } from "./fit.js";
-import { decodeManaged, encodeManaged, identifier, type ManagedFields } from "./managed.js";
+import { decodeManaged, encodeManaged, managerIdentifier, type ManagedFields } from "./managed.js";
 import {
-  filterOf,
-  inVersions,
+  createFieldFilter,
+  createManagerConverter,
   isManagedFields,
   createEmptyObject,
   otherVersions,
@@ -29,12 +29,12 @@ import {
   withManagedFields,
 } from "./managers.js";
 import { MergeError } from "./merge.js";
-import { typeOf } from "./ofschema.js";
+import { getMergeType } from "./ofschema.js";
 import { type MergeType, withoutViews } from "./types.js";
-import { applyConfiguration, type Conflict, Conflicts } from "./updater.js";
+import { applyConfiguration, type Conflict, FieldConflictsError } from "./updater.js";
 import { goView } from "./values.js";
-import { pruneAcross, VersionFault } from "./versions.js";
-import { printFindings, toFieldSet, validate } from "./walks.js";
+import { pruneAcrossVersions, VersionConversionError } from "./versions.js";
+import { formatTypeErrors, toFieldSet, validate } from "./walks.js";
 
 export interface ApplyContext extends WriteContext {
   /** The applied configuration as decoded, without defaults. */
@@ -44,7 +44,7 @@ export interface ApplyContext extends WriteContext {
   readonly release?: Release;
 }
 
-export interface Applied {
+export interface ServerSideApplyResult {
   /** The object that is then defaulted, admitted, validated and stored. */
   readonly object: KubeObject;
   /** Whether it differs from the live object, apart from times in managedFields. */
@@ -64,16 +64,16 @@ function gvkText(object: { apiVersion?: unknown; kind?: unknown }): string {
   return `${apiVersion.includes("/") ? apiVersion : `/${apiVersion}`}, Kind=${kind}`;
 }
 
-const subject = (object: KubeObject): string => `${textOf(object.metadata?.namespace)}/${textOf(object.metadata?.name)}; ${gvkText(object)}`;
-const textOf = (value: unknown): string => (typeof value === "string" ? value : "");
+const describeObject = (object: KubeObject): string => `${stringOrEmpty(object.metadata?.namespace)}/${stringOrEmpty(object.metadata?.name)}; ${gvkText(object)}`;
+const stringOrEmpty = (value: unknown): string => (typeof value === "string" ? value : "");
 
 /**
  * Applies a configuration to the live object, or creates the object. Throws a 400 for a configuration of another kind or with managedFields, a 409 for
  * conflicts with other managers unless `force`, and 500s without a reason for configurations that do not fit the schema. Arguments are not modified.
  */
-export function apply(context: ApplyContext): Applied {
+export function apply(context: ApplyContext): ServerSideApplyResult {
   const { patchObject } = context;
-  const type = typeOf(context.schema);
+  const type = getMergeType(context.schema);
   // the last part of a schema's name is its kind
   const kind = bareName(context.schema.name);
   if (gvkText(patchObject) !== gvkText({ apiVersion: context.apiVersion, kind })) throw badRequest(`invalid object type: ${gvkText(patchObject)}`);
@@ -82,7 +82,7 @@ export function apply(context: ApplyContext): Applied {
   try {
     result = attempt(context, type, state, context.force === true);
   } catch (error) {
-    if (!(error instanceof Conflicts)) throw error;
+    if (!(error instanceof FieldConflictsError)) throw error;
     if (context.manager !== "kubectl") throw conflictError(error.list);
     // kubectl takes over the fields of client-side apply: unchanged values from the last-applied annotation cause no conflicts
     const allowed = ownedByLastApplied(type, state.live, context.apiVersion);
@@ -112,7 +112,7 @@ function start(context: ApplyContext, type: MergeType, kind: string): ApplyState
   if (managed.size === 0 && context.live) {
     const wrong = findTypeMismatches(type, live);
     if (wrong.length) {
-      throw bareError(`failed to create manager for existing fields: failed to convert new object (${subject(live)}) to smd typed: ${printFindings(wrong)}`);
+      throw bareError(`failed to create manager for existing fields: failed to convert new object (${describeObject(live)}) to smd typed: ${formatTypeErrors(wrong)}`);
     }
     trackUpdate({ ...context, manager: BEFORE_FIRST_APPLY }, type, seen(createEmptyObject(context.apiVersion, kind)), live, managed);
   }
@@ -126,7 +126,7 @@ function hasManagedFields({ metadata }: KubeObject): boolean {
 }
 
 /** Tells the fields of the configuration that an older version of Kubernetes does not have. */
-function unknownTo({ release = NEWEST, schema, patchObject }: ApplyContext): ((object: object, name: string) => boolean) | undefined {
+function unknownFieldPredicate({ release = NEWEST, schema, patchObject }: ApplyContext): ((object: object, name: string) => boolean) | undefined {
   if (release === NEWEST) return undefined;
   const { removed } = withoutFields(release.unknownFields, schema, patchObject);
   return (object, name) => removed.some((steps) => steps.at(-1) === name && valueAt(patchObject, steps.slice(0, -1)) === object);
@@ -137,20 +137,20 @@ function attempt(context: ApplyContext, type: MergeType, state: ApplyState, forc
   const { patchObject, apiVersion } = context;
   if (hasManagedFields(patchObject)) throw badRequest("metadata.managedFields must be nil");
   const plain = withoutViews(type);
-  const findings = validate(plain, patchObject, false, unknownTo(context));
-  if (findings.length) throw bareError(`failed to create typed patch object (${subject(patchObject)}): ${printFindings(findings)}`);
+  const findings = validate(plain, patchObject, false, unknownFieldPredicate(context));
+  if (findings.length) throw bareError(`failed to create typed patch object (${describeObject(patchObject)}): ${formatTypeErrors(findings)}`);
   const wrong = findTypeMismatches(type, state.live);
-  if (wrong.length) throw bareError(`failed to create typed live object (${subject(state.live)}): ${printFindings(wrong)}`);
+  if (wrong.length) throw bareError(`failed to create typed live object (${describeObject(state.live)}): ${formatTypeErrors(wrong)}`);
   const managed: ManagedFields = new Map(state.managed);
   try {
     reconcileManaged(context, type, state.live, managed);
   } catch (error) {
-    throw error instanceof VersionFault ? bareError(error.message) : error;
+    throw error instanceof VersionConversionError ? bareError(error.message) : error;
   }
   const manager = context.manager || "unknown";
   const subresource = context.subresource ?? "";
   // versions of built-in kinds have nearly the same fields
-  const to = type.go || ![...managed.values()].some((each) => each.apiVersion !== apiVersion) ? undefined : inVersions(context);
+  const to = type.go || ![...managed.values()].some((each) => each.apiVersion !== apiVersion) ? undefined : createManagerConverter(context);
   let next: KubeObject | undefined;
   try {
     next = applyConfiguration({
@@ -161,17 +161,17 @@ function attempt(context: ApplyContext, type: MergeType, state: ApplyState, forc
       manager,
       apiVersion,
       subresource,
-      filter: filterOf(context),
+      filter: createFieldFilter(context),
       other: (version, from, to) => otherVersions(context, from as KubeObject, to as KubeObject, compare(plain, from, to, isManagedFields))(version),
       force,
-      pruneAcross: to && ((merged, now, last) => pruneAcross(merged as KubeObject, now, last, apiVersion, to)),
+      pruneAcross: to && ((merged, now, last) => pruneAcrossVersions(merged as KubeObject, now, last, apiVersion, to)),
     }) as KubeObject | undefined;
   } catch (error) {
-    if (error instanceof VersionFault) throw bareError(error.message);
-    if (error instanceof MergeError) throw bareError(`failed to merge config: ${printFindings(error.findings)}`);
+    if (error instanceof VersionConversionError) throw bareError(error.message);
+    if (error instanceof MergeError) throw bareError(`failed to merge config: ${formatTypeErrors(error.findings)}`);
     throw error;
   }
-  const id = identifier(manager, "Apply", apiVersion, subresource);
+  const id = managerIdentifier(manager, "Apply", apiVersion, subresource);
   const own = managed.get(id);
   if (own) {
     const set = stripMeta(own.set);
@@ -183,18 +183,18 @@ function attempt(context: ApplyContext, type: MergeType, state: ApplyState, forc
   return next;
 }
 
-function finish(context: ApplyContext, _type: MergeType, state: ApplyState, result: KubeObject | undefined): Applied {
+function finish(context: ApplyContext, _type: MergeType, state: ApplyState, result: KubeObject | undefined): ServerSideApplyResult {
   const before = context.live?.metadata?.managedFields;
   let object = result ?? context.live ?? state.live;
   const encoded = encodeManaged(state.managed);
   const entries = encoded && before ? sameEntries(encoded, before) : encoded;
   object = withManagedFields(object, entries);
   if (context.manager === "kubectl" && object.metadata.annotations?.[LAST_APPLIED]) object = withLastApplied(object, context.patchObject);
-  const changed = result !== undefined || !sameButTimes(before, entries) || !context.live;
+  const changed = result !== undefined || !equalIgnoringTimestamps(before, entries) || !context.live;
   return { object, changed, merged: result !== undefined };
 }
 
-function sameButTimes(a: readonly object[] | undefined, b: readonly object[] | undefined): boolean {
+function equalIgnoringTimestamps(a: readonly object[] | undefined, b: readonly object[] | undefined): boolean {
   if (a === b) return true;
   const key = (list: readonly object[] | undefined) => stringify(sortedDeep((list ?? []).map((entry) => ({ ...entry, time: undefined }))));
   return key(a) === key(b);
@@ -259,5 +259,5 @@ function conflictError(list: readonly Conflict[]): ApiError {
     }
     message = `Apply failed with ${list.length} conflicts: ${lines.join("\n")}`;
   }
-  return custom(409, "Conflict", message, { causes });
+  return customError(409, "Conflict", message, { causes });
 }

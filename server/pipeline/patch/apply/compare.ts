@@ -75,7 +75,7 @@ class FieldComparison {
       const r = isObject(rhs) ? rhs : undefined;
       if (lhs === undefined && r && !inLeaf && isFlat(map)) return this.fresh(r) ? inLeaf : this.leaf(type, lhs, rhs, inLeaf);
       // two empty maps are a leaf, which distinguishes null from {}
-      if (map.atomic || (isHollow(map, l) && isHollow(map, r))) return this.leaf(type, lhs, rhs, inLeaf);
+      if (map.atomic || (isEmptyMap(map, l) && isEmptyMap(map, r))) return this.leaf(type, lhs, rhs, inLeaf);
       this.map(map, l, r, inLeaf);
       return inLeaf;
     }
@@ -173,7 +173,7 @@ function sameItems(of: MergeType, a: readonly unknown[], b: readonly unknown[]):
 }
 
 /** Whether a map is empty, including the fields that Go always writes. */
-function isHollow(map: MapType, v: PatchDocument | undefined): boolean {
+function isEmptyMap(map: MapType, v: PatchDocument | undefined): boolean {
   if (!v) return true;
   if (map.always?.length) return false;
   for (const name in v) {

@@ -15,44 +15,44 @@ export type FieldSetPath = readonly string[];
 export const EMPTY: FieldSet = { members: new Set(), children: new Map() };
 
 /** A node under construction; its set and map are made only when needed, because most nodes need only one of them. */
-interface Building {
+interface MutableFieldSet {
   members: ReadonlySet<string>;
-  children: ReadonlyMap<string, Building>;
+  children: ReadonlyMap<string, MutableFieldSet>;
 }
-const NO_CHILDREN: ReadonlyMap<string, Building> = new Map();
+const NO_CHILDREN: ReadonlyMap<string, MutableFieldSet> = new Map();
 
-function addMember(node: Building, pe: string): void {
+function addMember(node: MutableFieldSet, pe: string): void {
   if (node.members === EMPTY.members) node.members = new Set([pe]);
   else (node.members as Set<string>).add(pe);
 }
 
-function descend(node: Building, pe: string): Building {
+function descend(node: MutableFieldSet, pe: string): MutableFieldSet {
   let child = node.children.get(pe);
   if (!child) {
     child = { members: EMPTY.members, children: NO_CHILDREN };
     if (node.children === NO_CHILDREN) node.children = new Map([[pe, child]]);
-    else (node.children as Map<string, Building>).set(pe, child);
+    else (node.children as Map<string, MutableFieldSet>).set(pe, child);
   }
   return child;
 }
 
 /** A set under construction; it must not be changed after it was returned. */
-export class FieldSetBuilder implements Building {
+export class FieldSetBuilder implements MutableFieldSet {
   members: ReadonlySet<string> = EMPTY.members;
-  children: ReadonlyMap<string, Building> = NO_CHILDREN;
+  children: ReadonlyMap<string, MutableFieldSet> = NO_CHILDREN;
 
   /** Adds a path without its parents. The empty path is the whole object, which has no owner. */
   insert(path: FieldSetPath): void {
     const last = path.length - 1;
     if (last < 0) return;
-    let at: Building = this;
+    let at: MutableFieldSet = this;
     for (let i = 0; i < last; i++) at = descend(at, path[i] as string);
     addMember(at, path[last] as string);
   }
 
   /** Adds all of these elements directly below a path. */
   insertBelow(path: FieldSetPath, members: ReadonlySet<string>): void {
-    let at: Building = this;
+    let at: MutableFieldSet = this;
     for (const pe of path) at = descend(at, pe);
     if (at.members === EMPTY.members) at.members = members;
     else for (const pe of members) addMember(at, pe);
@@ -273,13 +273,13 @@ export function keyFields(element: string): KeyFields {
 }
 
 /** A path element with its parsed sort key. */
-interface Ranked {
+interface RankedElement {
   readonly element: string;
   readonly rank: number;
   readonly value: unknown;
 }
 
-function rankElement(element: string): Ranked {
+function rankElement(element: string): RankedElement {
   const kind = element[0] as string;
   const rest = element.slice(2);
   const value = kind === "k" ? keyFields(element) : kind === "v" ? parseJson(rest) : kind === "i" ? Number(rest) : element;
@@ -297,7 +297,7 @@ function compareKeys(left: KeyFields, right: KeyFields): number {
   return left.length - right.length;
 }
 
-function compareRanked(a: Ranked, b: Ranked): number {
+function compareRanked(a: RankedElement, b: RankedElement): number {
   if (a.rank !== b.rank) return a.rank - b.rank;
   return a.rank === RANK.k ? compareKeys(a.value as KeyFields, b.value as KeyFields) : compareValues(a.value, b.value);
 }
@@ -319,9 +319,9 @@ export function sortElements(elements: string[]): string[] {
   }
   const sorted = elements.map(rankElement);
   for (let i = 1; i < sorted.length; i++) {
-    if (compareRanked(sorted[i - 1] as Ranked, sorted[i] as Ranked) <= 0) continue;
+    if (compareRanked(sorted[i - 1] as RankedElement, sorted[i] as RankedElement) <= 0) continue;
     sorted.sort(compareRanked);
-    for (let at = 0; at < sorted.length; at++) elements[at] = (sorted[at] as Ranked).element;
+    for (let at = 0; at < sorted.length; at++) elements[at] = (sorted[at] as RankedElement).element;
     break;
   }
   return elements;

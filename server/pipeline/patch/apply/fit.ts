@@ -4,31 +4,31 @@ import { getOwnValue } from "../../../codec/specials.js";
 import { isObject } from "../../../../kinds/gofmt.js";
 import type { ListType, MapType, MergeScalar, MergeType } from "./types.js";
 import { fieldType, formOf, goView } from "./values.js";
-import { checkScalar, type TypeFinding, validate } from "./walks.js";
+import { checkScalar, type TypeValidationError, validate } from "./walks.js";
 
-const doubtful = new WeakMap<MergeType, boolean>();
+const mayMismatchCache = new WeakMap<MergeType, boolean>();
 
 /** Go structs always fit, except for lists whose items may lack their keys: `secrets: [{}]` of a ServiceAccount. */
-function mayMisfit(type: MergeType): boolean {
-  const known = doubtful.get(type);
+function mayMismatch(type: MergeType): boolean {
+  const known = mayMismatchCache.get(type);
   if (known !== undefined) return known;
   // types may be recursive
-  doubtful.set(type, false);
+  mayMismatchCache.set(type, false);
   const { list, map } = type;
   const nameless = (key: string): boolean => {
     const field = list?.of.map?.fields.get(key);
     return field?.view !== undefined && field.view(undefined) === undefined && field.default === undefined;
   };
   const found =
-    (list !== undefined && ((!list.atomic && list.keys.length > 0 && list.keys.every(nameless)) || mayMisfit(list.of))) ||
-    (map !== undefined && ([...map.fields.values()].some((field) => mayMisfit(field.type)) || (map.of !== undefined && mayMisfit(map.of))));
-  doubtful.set(type, found);
+    (list !== undefined && ((!list.atomic && list.keys.length > 0 && list.keys.every(nameless)) || mayMismatch(list.of))) ||
+    (map !== undefined && ([...map.fields.values()].some((field) => mayMismatch(field.type)) || (map.of !== undefined && mayMismatch(map.of))));
+  mayMismatchCache.set(type, found);
   return found;
 }
 
 /** Whether a Go struct has a list item without a name. Only lists where this is possible are checked. */
-function hasNameless(type: MergeType, v: unknown): boolean {
-  if (typeof v !== "object" || v === null || !mayMisfit(type)) return false;
+function hasItemWithoutKey(type: MergeType, v: unknown): boolean {
+  if (typeof v !== "object" || v === null || !mayMismatch(type)) return false;
   if (Array.isArray(v)) {
     const { atomic, keys, of } = type.list as ListType;
     const isMissing = (item: unknown, key: string): boolean => {
@@ -36,17 +36,17 @@ function hasNameless(type: MergeType, v: unknown): boolean {
       const value = isObject(item) ? getOwnValue(item, key) : undefined;
       return (field?.view ? field.view(value) : value) === undefined && field?.default === undefined;
     };
-    return v.some((item) => (!atomic && keys.length > 0 && keys.every((key) => isMissing(item, key))) || hasNameless(of, item));
+    return v.some((item) => (!atomic && keys.length > 0 && keys.every((key) => isMissing(item, key))) || hasItemWithoutKey(of, item));
   }
   for (const name in v) {
     const of = type.map && fieldType(type.map, name);
-    if (of && hasNameless(of, (v as Readonly<Record<string, unknown>>)[name])) return true;
+    if (of && hasItemWithoutKey(of, (v as Readonly<Record<string, unknown>>)[name])) return true;
   }
   return false;
 }
 
 /** A fast check whether a value fits its type: most values do. */
-function isFit(type: MergeType, v: unknown): boolean {
+function matchesType(type: MergeType, v: unknown): boolean {
   if (v === undefined || v === null) return true;
   switch (formOf(type, v)) {
     case "scalar":
@@ -55,14 +55,14 @@ function isFit(type: MergeType, v: unknown): boolean {
       const { atomic, keys, of } = type.list as ListType;
       const isTold = (item: unknown): boolean =>
         atomic || (keys.length > 0 ? isObject(item) && getOwnValue(item, keys[0] as string) !== undefined : typeof item !== "object");
-      return Array.isArray(v) && v.every((item) => isTold(item) && isFit(of, item));
+      return Array.isArray(v) && v.every((item) => isTold(item) && matchesType(of, item));
     }
     case "map": {
       if (!isObject(v)) return false;
       for (const name in v) {
         if (v[name] === undefined) continue;
         const of = fieldType(type.map as MapType, name);
-        if (!of || !isFit(of, v[name])) return false;
+        if (!of || !matchesType(of, v[name])) return false;
       }
       return true;
     }
@@ -72,10 +72,10 @@ function isFit(type: MergeType, v: unknown): boolean {
 }
 
 /** The parts of an object that do not fit its type; duplicates are allowed. The metadata of custom objects is a Go struct, so it always fits. */
-export function findTypeMismatches(type: MergeType, object: KubeObject): TypeFinding[] {
+export function findTypeMismatches(type: MergeType, object: KubeObject): TypeValidationError[] {
   if (!type.go) {
     const judged = { ...object, metadata: undefined };
-    return isFit(type, judged) ? [] : validate(type, judged, true);
+    return matchesType(type, judged) ? [] : validate(type, judged, true);
   }
-  return hasNameless(type, object) ? validate(type, goView(type, object), true) : [];
+  return hasItemWithoutKey(type, object) ? validate(type, goView(type, object), true) : [];
 }

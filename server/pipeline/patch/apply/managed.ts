@@ -19,7 +19,7 @@ export interface Manager {
 export type ManagedFields = Map<string, Manager>;
 
 /** The identity of a manager: the entry's JSON without time and fields, and for appliers without the version. Its order decides ties. */
-export function identifier(manager: string, operation: "Apply" | "Update", apiVersion: string, subresource: string): string {
+export function managerIdentifier(manager: string, operation: "Apply" | "Update", apiVersion: string, subresource: string): string {
   const id: Record<string, string> = {};
   if (manager) id.manager = manager;
   id.operation = operation;
@@ -39,7 +39,7 @@ export function decodeManaged(entries: readonly ManagedFieldsEntry[] | null | un
     if (entry.fieldsType !== "FieldsV1") throw new Error(`invalid fieldsType ${quote(entry.fieldsType)} in managed fields entry ${i}`);
     const manager = entry.manager ?? "";
     const subresource = entry.subresource ?? "";
-    out.set(identifier(manager, operation, entry.apiVersion, subresource), {
+    out.set(managerIdentifier(manager, operation, entry.apiVersion, subresource), {
       manager,
       operation,
       apiVersion: entry.apiVersion,
@@ -53,7 +53,7 @@ export function decodeManaged(entries: readonly ManagedFieldsEntry[] | null | un
 }
 
 /** The error in managedFields that a webhook or policy has changed. Source: managedfields.ValidateManagedFields. */
-export function managedFault(entries: readonly ManagedFieldsEntry[] | null | undefined): string | undefined {
+export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | null | undefined): string | undefined {
   try {
     decodeManaged(entries);
     return undefined;
@@ -121,7 +121,7 @@ export function capUpdateManagers(managed: ManagedFields): void {
       first.set(m.apiVersion, id);
       continue;
     }
-    const bucket = identifier(ANCIENT, "Update", m.apiVersion, "");
+    const bucket = managerIdentifier(ANCIENT, "Update", m.apiVersion, "");
     let into = managed.get(bucket);
     if (!into) {
       into = managed.get(known) as Manager;

@@ -5,17 +5,17 @@
 import type { KubeObject, ManagedFieldsEntry } from "../../../../kinds/object.js";
 import type { KindSchema } from "../../../../kinds/schema/schema.js";
 import { sameJson } from "../../../../kinds/gofmt.js";
-import { fieldsOfNew, fieldsWith } from "./alike.js";
+import { cachedFieldSet, cachedUnion } from "./alike.js";
 import { type Comparison, compare } from "./compare.js";
 import { difference, type FieldSet, isEmpty, type FieldSetPattern, setOfFields } from "./fieldset.js";
-import { capUpdateManagers, decodeManaged, encodeManaged, identifier, type ManagedFields } from "./managed.js";
+import { capUpdateManagers, decodeManaged, encodeManaged, managerIdentifier, type ManagedFields } from "./managed.js";
 import { findTypeMismatches } from "./fit.js";
 import { MergeError } from "./merge.js";
 import { reconcileFieldSet } from "./reconcile.js";
-import { typeOf } from "./ofschema.js";
+import { getMergeType } from "./ofschema.js";
 import type { MergeType } from "./types.js";
-import { type FieldFilter, filterComparison, settleUpdate } from "./updater.js";
-import { type InVersion, VersionFault, type Versioned, versionsBy } from "./versions.js";
+import { type FieldFilter, filterComparison, updateOwnershipAfterWrite } from "./updater.js";
+import { type VersionConverter, VersionConversionError, type VersionedObject, checkedConverter } from "./versions.js";
 
 /** The common parts of updates and applies. */
 export interface WriteContext {
@@ -40,7 +40,7 @@ export interface WriteContext {
    * Converts an object to another version, for managers that wrote this version; undefined if the version does not exist any more, which drops the managers.
    * Without this function, the other versions are those that `isForm` knows, with the same fields.
    */
-  convert?(object: KubeObject, apiVersion: string): Versioned | undefined;
+  convert?(object: KubeObject, apiVersion: string): VersionedObject | undefined;
   isForm?(apiVersion: string): boolean;
 }
 
@@ -65,7 +65,7 @@ export const stripMeta = (set: FieldSet): FieldSet => difference(set, STRIPPED);
 const resetSets = new WeakMap<object, FieldSet>();
 
 /** The filter of a context; lists of reset fields are compiled once. */
-export function filterOf(context: WriteContext): FieldFilter {
+export function createFieldFilter(context: WriteContext): FieldFilter {
   const { resetFields, onlyFields } = context;
   let reset: FieldSet | undefined;
   if (resetFields?.length) {
@@ -85,7 +85,7 @@ export const wholeSeconds = (iso: string): string => (iso.includes(".") ? iso.re
 export function otherVersions(context: WriteContext, live: KubeObject, next: KubeObject, own: Comparison): (apiVersion: string) => Comparison | undefined {
   const known = new Map<string, Comparison | undefined>();
   // for custom objects each version resets only its own status (customResourceStrategy.GetResetFields)
-  const filter = context.schema.builtIn || context.subresource ? filterOf(context) : {};
+  const filter = context.schema.builtIn || context.subresource ? createFieldFilter(context) : {};
   return (apiVersion) => {
     if (!known.has(apiVersion)) {
       const found = compareIn(context, apiVersion, live, next, own);
@@ -96,11 +96,11 @@ export function otherVersions(context: WriteContext, live: KubeObject, next: Kub
 }
 
 /** Converts objects to other versions, if the kind has any. Throws VersionFault: upstream stops at the first version that cannot represent the object. */
-export const inVersions = (context: WriteContext): InVersion | undefined =>
-  context.convert && versionsBy((object, apiVersion) => context.convert?.(object, apiVersion));
+export const createManagerConverter = (context: WriteContext): VersionConverter | undefined =>
+  context.convert && checkedConverter((object, apiVersion) => context.convert?.(object, apiVersion));
 
 function compareIn(context: WriteContext, apiVersion: string, live: KubeObject, next: KubeObject, own: Comparison): Comparison | undefined {
-  const to = inVersions(context);
+  const to = createManagerConverter(context);
   if (!to) return context.isForm?.(apiVersion) ? own : undefined;
   const before = to(live, apiVersion, "failed to convert old object");
   const after = before && to(next, apiVersion, "failed to convert new object");
@@ -151,7 +151,7 @@ export function withManagedFields(object: KubeObject, entries: ManagedFieldsEntr
  */
 export function reconcileManaged(context: WriteContext, type: MergeType, live: KubeObject, managed: ManagedFields): void {
   if (type.go) return;
-  const to = inVersions(context);
+  const to = createManagerConverter(context);
   for (const [id, m] of managed) {
     const other = m.apiVersion === context.apiVersion || !to ? { type } : to(live, m.apiVersion, "");
     const set = other && reconcileFieldSet(other.type, m.set);
@@ -161,19 +161,19 @@ export function reconcileManaged(context: WriteContext, type: MergeType, live: K
 
 /** Updates ownership: moves the fields that changed between `live` and `next` to the manager's entry. Modifies `managed`; returns true when it has changed. */
 export function trackUpdate(context: WriteContext, type: MergeType, live: KubeObject, next: KubeObject, managed: ManagedFields): void {
-  const filter = filterOf(context);
+  const filter = createFieldFilter(context);
   reconcileManaged(context, type, live, managed);
   const take = (): FieldSet => {
     const changes = compare(type, live, next, isManagedFields);
-    return stripMeta(settleUpdate(managed, changes, context.apiVersion, filter, otherVersions(context, live, next, changes)));
+    return stripMeta(updateOwnershipAfterWrite(managed, changes, context.apiVersion, filter, otherVersions(context, live, next, changes)));
   };
   const { schema, subresource: of = "" } = context;
   const fresh = !context.live && managed.size === 0;
-  const taken = fresh ? fieldsOfNew(schema, of, next, take) : take();
+  const taken = fresh ? cachedFieldSet(schema, of, next, take) : take();
   if (!isEmpty(taken)) {
     const manager = context.manager || "unknown";
     const subresource = context.subresource ?? "";
-    const id = identifier(manager, "Update", context.apiVersion, subresource);
+    const id = managerIdentifier(manager, "Update", context.apiVersion, subresource);
     const previous = managed.get(id);
     // the time changes only here, so a write without changes keeps it
     managed.set(id, {
@@ -181,7 +181,7 @@ export function trackUpdate(context: WriteContext, type: MergeType, live: KubeOb
       operation: "Update",
       apiVersion: context.apiVersion,
       subresource,
-      set: previous ? fieldsWith(previous.set, taken) : taken,
+      set: previous ? cachedUnion(previous.set, taken) : taken,
       time: wholeSeconds(context.nowIso),
     });
   }
@@ -197,14 +197,14 @@ export function updateManagedFields(context: UpdateContext): KubeObject {
   const managed = startingManagers(context);
   // an object without managers gets none until a client applies to it; a new object always gets one
   if (managed.size === 0 && context.live?.metadata?.uid) return withManagedFields(next, undefined);
-  const type = typeOf(context.schema);
+  const type = getMergeType(context.schema);
   const live = context.live ?? createEmptyObject(context.apiVersion, next.kind);
   // an object that does not fit its type loses its managedFields
   if (findTypeMismatches(type, next).length > 0 || findTypeMismatches(type, live).length > 0) return withManagedFields(next, undefined);
   try {
     trackUpdate(context, type, live, next, managed);
   } catch (error) {
-    if (error instanceof MergeError || error instanceof VersionFault) return withManagedFields(next, undefined);
+    if (error instanceof MergeError || error instanceof VersionConversionError) return withManagedFields(next, undefined);
     throw error;
   }
   const entries = encodeManaged(managed);

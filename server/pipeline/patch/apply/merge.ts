@@ -5,11 +5,11 @@ import { getOwnValue } from "../../../codec/specials.js";
 import { fieldElement, printElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeType } from "./types.js";
 import { type PatchDocument, type ValueForm, fieldType, formOf, isOpen, itemElement, pick } from "./values.js";
-import { checkScalar, type TypeFinding } from "./walks.js";
+import { checkScalar, type TypeValidationError } from "./walks.js";
 
 /** A configuration that cannot be merged. */
 export class MergeError extends Error {
-  constructor(readonly findings: readonly TypeFinding[]) {
+  constructor(readonly findings: readonly TypeValidationError[]) {
     super("cannot be merged");
   }
 }
@@ -19,7 +19,7 @@ export class MergeError extends Error {
  * configuration names items in another one. Throws MergeError.
  */
 export function merge(type: MergeType, lhs: unknown, rhs: unknown): unknown {
-  const merging = new Merging();
+  const merging = new MergeWalker();
   const { out } = merging.mergeValue(type, lhs, rhs, "");
   if (merging.findings.length) throw new MergeError(merging.findings);
   return out;
@@ -35,14 +35,14 @@ const keep = (lhs: unknown, rhs: unknown): MergeResult => ({ out: rhs !== undefi
 const isBlank = (v: PatchDocument | undefined): boolean => !v || Object.keys(v).length === 0;
 
 /** Items by name; `undefined` in `items` for a name that stands there more than once, which is merged with nothing. */
-interface Indexed {
+interface IndexedItems {
   readonly names: readonly string[];
   readonly items: ReadonlyMap<string, unknown>;
 }
 
 /** Merges, and collects what is wrong on the way. */
-class Merging {
-  readonly findings: TypeFinding[] = [];
+class MergeWalker {
+  readonly findings: TypeValidationError[] = [];
 
   mergeValue(type: MergeType, lhs: unknown, rhs: unknown, path: string): MergeResult {
     if (rhs === undefined) return this.mergeForm(type, pick(type, lhs), lhs, rhs, path);
@@ -95,7 +95,7 @@ class Merging {
     return { out: any ? out : undefined, leaf: false };
   }
 
-  private indexItems(list: ListType, items: readonly unknown[], allowDuplicates: boolean, path: string): Indexed {
+  private indexItems(list: ListType, items: readonly unknown[], allowDuplicates: boolean, path: string): IndexedItems {
     const names: string[] = [];
     const byName = new Map<string, unknown>();
     items.forEach((item, i) => {

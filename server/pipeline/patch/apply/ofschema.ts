@@ -16,7 +16,7 @@ import {
 } from "./types.js";
 
 /** The type of a kind's objects, compiled once. */
-export const typeOf = (schema: KindSchema): MergeType => (schema.builtIn ? typeOfStruct(schema.name) : typeOfCustom(schema));
+export const getMergeType = (schema: KindSchema): MergeType => (schema.builtIn ? typeOfStruct(schema.name) : typeOfCustom(schema));
 
 /** Without a schema, types are deduced from the values. Source: managedfields TypeConverter over the definition's OpenAPI v3, kube-openapi schemaconv. */
 const typeOfCustom = compiled(({ structural }: CustomSchema): MergeType => {
@@ -41,11 +41,11 @@ function typeOfNode(node: Structural, inherited: boolean): MergeType {
   const preserve = inherited || props["x-kubernetes-preserve-unknown-fields"] === true;
   switch (props.type) {
     case "object": {
-      const map = mapOf(node, preserve);
+      const map = toMapType(node, preserve);
       return { map: props["x-kubernetes-embedded-resource"] ? withTypeMeta(map) : map };
     }
     case "array":
-      return { list: listOf(node, preserve) };
+      return { list: toListType(node, preserve) };
     case "integer":
     case "number":
       return NUMERIC;
@@ -54,11 +54,11 @@ function typeOfNode(node: Structural, inherited: boolean): MergeType {
     case "string":
       return props.format && props.format !== "byte" ? UNTYPED : STRING;
     default:
-      return { scalar: "untyped", list: listOf(node, preserve), map: mapOf(node, preserve) };
+      return { scalar: "untyped", list: toListType(node, preserve), map: toMapType(node, preserve) };
   }
 }
 
-function mapOf({ props, properties, additional }: Structural, preserve: boolean): MapType {
+function toMapType({ props, properties, additional }: Structural, preserve: boolean): MapType {
   const fields = new Map<string, StructField>();
   for (const [name, member] of properties) fields.set(name, { name, type: typeOfNode(member, preserve), default: member.props.default });
   let of: MergeType | undefined;
@@ -68,7 +68,7 @@ function mapOf({ props, properties, additional }: Structural, preserve: boolean)
   return { atomic: props["x-kubernetes-map-type"] === "atomic", fields, of };
 }
 
-function listOf({ props, items }: Structural, preserve: boolean): ListType {
+function toListType({ props, items }: Structural, preserve: boolean): ListType {
   const kind = props["x-kubernetes-list-type"];
   return {
     atomic: kind !== "set" && kind !== "map",

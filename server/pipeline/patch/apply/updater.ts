@@ -16,7 +16,7 @@ import {
   recursiveDifference,
   union,
 } from "./fieldset.js";
-import { identifier, type ManagedFields, type Manager } from "./managed.js";
+import { managerIdentifier, type ManagedFields, type Manager } from "./managed.js";
 import { merge } from "./merge.js";
 import type { MergeType } from "./types.js";
 import { withErrorContext } from "./versions.js";
@@ -49,14 +49,14 @@ export interface Conflict {
   readonly path: FieldSetPath;
 }
 
-export class Conflicts extends Error {
+export class FieldConflictsError extends Error {
   constructor(readonly list: readonly Conflict[]) {
     super("conflict");
   }
 }
 
 /** Takes from every manager but `self` what changed (a conflict unless forced) and what went away. Writes into `managed`. */
-function settle(managed: ManagedFields, self: string, changesIn: OtherVersion, force: boolean): void {
+function updateOwnership(managed: ManagedFields, self: string, changesIn: OtherVersion, force: boolean): void {
   const conflicts: Conflict[] = [];
   const next: [string, Manager | undefined][] = [];
   for (const id of force ? managed.keys() : [...managed.keys()].sort()) {
@@ -75,7 +75,7 @@ function settle(managed: ManagedFields, self: string, changesIn: OtherVersion, f
     const kept = difference(difference(m.set, lost), c.removed);
     if (kept !== m.set) next.push([id, { ...m, set: kept, source: undefined }]);
   }
-  if (conflicts.length) throw new Conflicts(conflicts);
+  if (conflicts.length) throw new FieldConflictsError(conflicts);
   for (const [id, m] of next) {
     if (m) managed.set(id, m);
     else managed.delete(id);
@@ -84,13 +84,13 @@ function settle(managed: ManagedFields, self: string, changesIn: OtherVersion, f
 }
 
 /** Settles a finished write: what it changed is taken from the others. Returns what the writer now owns by it. Writes into `managed`. */
-export function settleUpdate(managed: ManagedFields, changes: Comparison, apiVersion: string, filter: FieldFilter, other: OtherVersion): FieldSet {
+export function updateOwnershipAfterWrite(managed: ManagedFields, changes: Comparison, apiVersion: string, filter: FieldFilter, other: OtherVersion): FieldSet {
   const own = filterComparison(changes, filter);
   if (isSame(own)) {
     for (const [id, m] of managed) if (isEmpty(m.set) || (m.apiVersion !== apiVersion && !other(m.apiVersion))) managed.delete(id);
     return own.modified;
   }
-  settle(managed, "", (version) => (version === apiVersion ? own : other(version)), true);
+  updateOwnership(managed, "", (version) => (version === apiVersion ? own : other(version)), true);
   return union(own.modified, own.added);
 }
 
@@ -117,7 +117,7 @@ interface ApplyStep {
 export function applyConfiguration(step: ApplyStep): unknown {
   const { type, live, config, managed, apiVersion, filter } = step;
   const merged = merge(type, live, config);
-  const id = identifier(step.manager, "Apply", apiVersion, step.subresource);
+  const id = managerIdentifier(step.manager, "Apply", apiVersion, step.subresource);
   const last = managed.get(id);
   const set = filterSet(toFieldSet(type, config), filter);
   managed.set(id, { manager: step.manager, operation: "Apply", apiVersion, subresource: step.subresource, set, time: last?.time });
@@ -126,7 +126,7 @@ export function applyConfiguration(step: ApplyStep): unknown {
       ? withErrorContext("failed to prune fields", () => step.pruneAcross?.(merged, managed, last))
       : prune(type, merged, managed, set, last?.set);
   const changes = filterComparison(compare(type, live, next), filter);
-  settle(managed, id, (version) => (version === apiVersion ? changes : step.other(version, live, next)), step.force);
+  updateOwnership(managed, id, (version) => (version === apiVersion ? changes : step.other(version, live, next)), step.force);
   return sameJson(live, next) ? undefined : next;
 }
 

@@ -4,19 +4,19 @@ import { ApiError } from "../../../errors.js";
 import { difference, ensureNamedFields, type FieldSet, intersection, isEmpty, union } from "./fieldset.js";
 import type { ManagedFields, Manager } from "./managed.js";
 import type { MergeType } from "./types.js";
-import { printFindings, removeItems, toFieldSet, validate } from "./walks.js";
+import { formatTypeErrors, removeItems, toFieldSet, validate } from "./walks.js";
 
 /** An object in another version of its kind. */
-export interface Versioned {
+export interface VersionedObject {
   readonly type: MergeType;
   readonly object: KubeObject;
 }
 
 /** An object cannot be converted to another version: it does not fit, or the conversion webhook fails. */
-export class VersionFault extends Error {}
+export class VersionConversionError extends Error {}
 
 /** Converts an object to another version; undefined if that does not exist any more. `what` is upstream's description in errors. */
-export type InVersion = (object: KubeObject, apiVersion: string, what: string) => Versioned | undefined;
+export type VersionConverter = (object: KubeObject, apiVersion: string, what: string) => VersionedObject | undefined;
 
 /** Adds the current step to the text of an error. */
 export function withErrorContext<T>(what: string, run: () => T): T {
@@ -24,36 +24,36 @@ export function withErrorContext<T>(what: string, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    throw error instanceof VersionFault ? new VersionFault(`${what}: ${error.message}`) : error;
+    throw error instanceof VersionConversionError ? new VersionConversionError(`${what}: ${error.message}`) : error;
   }
 }
 
 /** `convert` with a check of the result: only for custom objects, because built-in ones always fit. */
-export const versionsBy =
-  (convert: (object: KubeObject, apiVersion: string) => Versioned | undefined): InVersion =>
+export const checkedConverter =
+  (convert: (object: KubeObject, apiVersion: string) => VersionedObject | undefined): VersionConverter =>
   (object, apiVersion, what) =>
     withErrorContext(what, () => {
-      let found: Versioned | undefined;
+      let found: VersionedObject | undefined;
       try {
         found = convert(object, apiVersion);
       } catch (error) {
-        throw error instanceof ApiError ? new VersionFault(error.message) : error;
+        throw error instanceof ApiError ? new VersionConversionError(error.message) : error;
       }
       const wrong = found && !found.type.go ? validate(found.type, found.object, false) : [];
-      if (wrong.length > 0) throw new VersionFault(printFindings(wrong));
+      if (wrong.length > 0) throw new VersionConversionError(formatTypeErrors(wrong));
       return found;
     });
 
-interface Pruned {
-  readonly merged: Versioned;
-  readonly pruned: Versioned;
+interface PruneState {
+  readonly merged: VersionedObject;
+  readonly pruned: VersionedObject;
 }
 
-const fieldsOf = ({ type, object }: Versioned): FieldSet => ensureNamedFields(toFieldSet(type, object), type);
-const without = ({ type, object }: Versioned, gone: FieldSet): Versioned => ({ type, object: removeItems(type, object, gone) as KubeObject });
+const fieldsOf = ({ type, object }: VersionedObject): FieldSet => ensureNamedFields(toFieldSet(type, object), type);
+const without = ({ type, object }: VersionedObject, gone: FieldSet): VersionedObject => ({ type, object: removeItems(type, object, gone) as KubeObject });
 
 /** Restores the fields that the managers of one version own. Source: addBackOwnedItemsForVersion. */
-function addBack(now: Pruned, apiVersion: string, owned: FieldSet, to: InVersion): Pruned {
+function addBack(now: PruneState, apiVersion: string, owned: FieldSet, to: VersionConverter): PruneState {
   const merged = to(now.merged.object, apiVersion, `failed to convert merged object at version ${apiVersion}`);
   const pruned = merged && to(now.pruned.object, apiVersion, `failed to convert pruned object at version ${apiVersion}`);
   if (!pruned) return now;
@@ -65,7 +65,7 @@ function addBack(now: Pruned, apiVersion: string, owned: FieldSet, to: InVersion
  * Removes fields that the manager applied before and omits now, when managers have written several versions. Fields with other owners stay, each checked in the
  * owner's version, and so do fields inside that were never applied.
  */
-export function pruneAcross(merged: KubeObject, managed: ManagedFields, last: Manager, apiVersion: string, to: InVersion): KubeObject {
+export function pruneAcrossVersions(merged: KubeObject, managed: ManagedFields, last: Manager, apiVersion: string, to: VersionConverter): KubeObject {
   if (isEmpty(last.set)) return merged;
   const start = to(merged, last.apiVersion, "failed to convert merged object to last applied version");
   if (!start) return merged;

@@ -59,13 +59,13 @@ function collectItems(list: ListType, items: readonly unknown[], path: string[],
 }
 
 /** One finding of `validate`; `path` is already printed. */
-export interface TypeFinding {
+export interface TypeValidationError {
   readonly path: string;
   readonly message: string;
 }
 
 /** Findings as one text: a single finding unchanged, several as a list with a heading. Source: ValidationErrors.Error. */
-export function printFindings(findings: readonly TypeFinding[]): string {
+export function formatTypeErrors(findings: readonly TypeValidationError[]): string {
   const texts = findings.map((f) => (f.path ? `${f.path}: ${f.message}` : f.message));
   return texts.length === 1 ? (texts[0] as string) : ["errors:", ...texts.map((t) => `  ${t}`)].join("\n");
 }
@@ -77,13 +77,13 @@ interface TypeRules {
 }
 
 /** Checks a value against its type. Source: typed/validate.go; clients of apply get these texts. */
-export function validate(type: MergeType, v: unknown, allowDuplicates: boolean, isUndeclared?: TypeRules["isUndeclared"]): TypeFinding[] {
-  const out: TypeFinding[] = [];
+export function validate(type: MergeType, v: unknown, allowDuplicates: boolean, isUndeclared?: TypeRules["isUndeclared"]): TypeValidationError[] {
+  const out: TypeValidationError[] = [];
   check(type, v, "", { allowDuplicates, isUndeclared }, out);
   return out;
 }
 
-function check(type: MergeType, v: unknown, path: string, rules: TypeRules, out: TypeFinding[]): void {
+function check(type: MergeType, v: unknown, path: string, rules: TypeRules, out: TypeValidationError[]): void {
   switch (pick(type, v)) {
     case "scalar": {
       const message = checkScalar(type.scalar as MergeScalar, v);
@@ -116,7 +116,7 @@ function check(type: MergeType, v: unknown, path: string, rules: TypeRules, out:
   }
 }
 
-function checkItems(list: ListType, items: readonly unknown[], path: string, rules: TypeRules, out: TypeFinding[]): void {
+function checkItems(list: ListType, items: readonly unknown[], path: string, rules: TypeRules, out: TypeValidationError[]): void {
   const seen = new Set<string>();
   for (let i = 0; i < items.length; i++) {
     let printed = `[${i}]`;

@@ -1,12 +1,12 @@
 /** One StatefulSet over the real pipeline and store, its pods' kubelet and the garbage collector in the test's hands, and the rules asked after every step. */
 import { createClient, createInformers } from "../../../../client/index.js";
-import { createContext, silentLog } from "../../../../controllers/runtime/context.js";
-import { createEventNames } from "../../../../controllers/runtime/eventnames.js";
+import { createControllerContext, silentLog } from "../../../../controllers/runtime/context.js";
+import { createEventNameGenerator } from "../../../../controllers/runtime/eventnames.js";
 import { timestamp } from "../../../../controllers/runtime/time.js";
 import { statefulSetController } from "../../../../controllers/statefulset/index.js";
 import { storagePrefix } from "../../../../kinds/kind.js";
 import type { KubeObject } from "../../../../kinds/object.js";
-import { objectOf } from "../../../../server/pipeline/objects.js";
+import { decodeEntry } from "../../../../server/pipeline/objects.js";
 import { type World, type WorldOptions, world } from "../../../pipeline/world.js";
 import { type Fault, type Write, watched } from "./faults.js";
 import { complete, isReady, judge, standing, type View } from "./rules.js";
@@ -51,7 +51,7 @@ export class Arena {
   private readonly ledger = new Map<string, string | undefined>();
   private lives = 0;
   /** Time stands still during a restart, so a new sequence would begin with names that are taken. */
-  private readonly eventNames = createEventNames();
+  private readonly eventNames = createEventNameGenerator();
 
   private constructor(
     private at: World,
@@ -73,7 +73,7 @@ export class Arena {
   }
   list(resource: Resource): readonly KubeObject[] {
     const kind = this.at.target(resource).kind;
-    return this.at.store.list(`${storagePrefix(kind)}default/`).entries.map((entry) => objectOf(entry, kind));
+    return this.at.store.list(`${storagePrefix(kind)}default/`).entries.map((entry) => decodeEntry(entry, kind));
   }
   pod(name: string): KubeObject | undefined {
     return this.list("pods").find((pod) => pod.metadata.name === name);
@@ -229,7 +229,7 @@ export class Arena {
         return life.dead;
       },
     });
-    const context = createContext({ client, informers, clock, log: silentLog, random: () => services.random(), eventNames: this.eventNames });
+    const context = createControllerContext({ client, informers, clock, log: silentLog, random: () => services.random(), eventNames: this.eventNames });
     const running = statefulSetController.start(context);
     return life;
   }

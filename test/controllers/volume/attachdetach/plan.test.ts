@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { csiVolumeOf } from "../../../../controllers/runtime/attachables.js";
+import { translateToCsi } from "../../../../controllers/runtime/attachables.js";
 import { attacherFinalizer } from "../../../../controllers/volume/attachdetach/attacher.js";
 import {
   type AttachFacts,
@@ -59,7 +59,7 @@ describe("which volume is attached where", () => {
     [{ nfs: { server: "s", path: "/d" } }, undefined],
   ])("%j is %s", (spec, name) => {
     const labels = { "topology.kubernetes.io/zone": "z1" };
-    expect(csiVolumeOf({ metadata: { name: "v", labels }, spec } as Part)?.uniqueName).toBe(name);
+    expect(translateToCsi({ metadata: { name: "v", labels }, spec } as Part)?.uniqueName).toBe(name);
   });
   it("only a pod that has a node and is not over needs its volumes there", () => {
     const running = { containerStatuses: [{ state: { running: {} } }] };

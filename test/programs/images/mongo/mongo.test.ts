@@ -114,7 +114,7 @@ describe("mongo: a replica set", () => {
   });
 
   it("has members that start when another one connects", () => {
-    expect(cluster().containers.natureOf("docker.io/library/mongo:7", ["mongod", "--replSet", "rs0"], undefined)).toBe("waits");
+    expect(cluster().containers.classifyCommand("docker.io/library/mongo:7", ["mongod", "--replSet", "rs0"], undefined)).toBe("waits");
   });
 
   it("can be named in a file", async () => {

@@ -210,7 +210,7 @@ Waiting for the cluster to join
   });
 
   it("has nodes that run before a client connects, as they must notice that others go", () => {
-    const natureOf = (...args: readonly string[]): string => cluster().containers.natureOf("docker.io/library/redis:7", undefined, args);
+    const natureOf = (...args: readonly string[]): string => cluster().containers.classifyCommand("docker.io/library/redis:7", undefined, args);
     expect([natureOf("redis-server", "--cluster-enabled", "yes"), natureOf("redis-server", "--save", "")]).toEqual(["acts", "waits"]);
   });
 

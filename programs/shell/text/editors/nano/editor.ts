@@ -12,7 +12,7 @@ import { replaceFrom } from "./replace.js";
 import { type NanoOptions, NanoText } from "./text.js";
 
 const counted = (lines: number): string => `${lines} ${lines === 1 ? "line" : "lines"}`;
-const textOf = (error: unknown): string => {
+const errorMessage = (error: unknown): string => {
   if (error instanceof SystemError) return error.message;
   throw error;
 };
@@ -48,7 +48,7 @@ export class NanoEditor implements FullScreen {
       this.say(text === undefined ? "New File" : `Read ${counted(this.lineCount)}${this.isDos ? " (converted from DOS format)" : ""}`);
       if (!this.files.isWritable(path)) this.say(`File '${path}' is unwritable`);
     } catch (error) {
-      this.say(error instanceof SystemError && error.code === "EISDIR" ? `"${path}" is a directory` : `Error reading ${path}: ${textOf(error)}`);
+      this.say(error instanceof SystemError && error.code === "EISDIR" ? `"${path}" is a directory` : `Error reading ${path}: ${errorMessage(error)}`);
     }
     this.text.goTo(line, column);
   }
@@ -121,7 +121,7 @@ export class NanoEditor implements FullScreen {
         if (text === undefined) this.say(`File "${path}" not found`);
         else this.text.type(withoutReturns(text));
       } catch (error) {
-        this.say(`Error reading ${path}: ${textOf(error)}`);
+        this.say(`Error reading ${path}: ${errorMessage(error)}`);
       }
     };
     this.ask({ label: "File to insert: ", answer });
@@ -210,7 +210,7 @@ export class NanoEditor implements FullScreen {
     try {
       return this.files.read(path) !== undefined;
     } catch (error) {
-      return textOf(error) !== "";
+      return errorMessage(error) !== "";
     }
   }
 
@@ -220,7 +220,7 @@ export class NanoEditor implements FullScreen {
     try {
       this.files.write(path, buffer.lines.join(this.isDos ? "\r\n" : "\n"));
     } catch (error) {
-      this.say(`Error writing ${path}: ${textOf(error)}`);
+      this.say(`Error writing ${path}: ${errorMessage(error)}`);
       return;
     }
     this.name = path;

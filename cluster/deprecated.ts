@@ -1,0 +1,23 @@
+/** Earlier names of the library's exports. */
+import type { Logger } from "../controllers/runtime/types.js";
+import type { ProgramContext } from "../programs/own/types.js";
+import type { ClusterMethods, KindsByName, NamespacedOptions } from "./calls/index.js";
+import { IMAGE_MODES } from "./options.js";
+import type { RecordedRequests, RequestRecordingOptions } from "./recorded.js";
+
+/** @deprecated Use `ProgramContext`. This is not a Kubernetes Pod, but what a program in a container receives. */
+export type Pod = ProgramContext;
+/** @deprecated Use `ClusterMethods`. */
+export type Calls = ClusterMethods;
+/** @deprecated Use `KindsByName`. */
+export type KindWords = KindsByName;
+/** @deprecated Use `Logger`. */
+export type Log = Logger;
+/** @deprecated Use `NamespacedOptions`. */
+export type Place = NamespacedOptions;
+/** @deprecated Use `RequestRecordingOptions`. */
+export type RecordedSettings = RequestRecordingOptions;
+/** @deprecated Use `RecordedRequests`. */
+export type Requests = RecordedRequests;
+/** @deprecated Use `IMAGE_MODES`. */
+export const IMAGES = IMAGE_MODES;
