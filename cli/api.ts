@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import type { Command } from "commander";
-import type { ServerAccess } from "../cluster/access.js";
-import type { RestTransport } from "../cluster/remote.js";
+import type { ServerAccess } from "../client/kubeconfig/server-access.js";
+import type { RestTransport } from "../client/remote/transport.js";
 import { about, CliError } from "./errors.js";
-import { decodeText, LinesError } from "../kinds/text.js";
+import { decodeText, LinesError } from "../api/kinds/text.js";
 import { DEFAULT_STATE } from "./flags.js";
 
 /** Flags that say which running cluster is meant. */
@@ -73,12 +73,12 @@ export interface ClusterApi {
 
 /** `isOwn`: the cluster runs in this process, so no proxy is used. `context`: by default the current one. */
 export async function connect(files: string | readonly string[], isOwn = false, context?: string): Promise<ClusterApi> {
-  const { readKubeconfig } = await import("../cluster/access.js");
+  const { readKubeconfig } = await import("../client/kubeconfig/server-access.js");
   const file = [files].flat().join(", ");
   const access = await readKubeconfig(files, context).catch((error: Error) => {
     throw about(`${file} cannot be read as a kubeconfig`, error);
   });
-  const { createTransport: remoteServer } = await import("../cluster/remote.js");
+  const { createTransport: remoteServer } = await import("../client/remote/transport.js");
   const server = remoteServer(isOwn ? { ...access, proxy: false } : access);
   const send = (...asking: Parameters<RestTransport["request"]>): ReturnType<RestTransport["request"]> =>
     server.request(...asking).catch((error: NodeJS.ErrnoException) => {

@@ -2,7 +2,7 @@ import { type Command, Option } from "commander";
 import type { AuditPolicy, AuditSettings } from "../cluster/index.js";
 import { CliError } from "./errors.js";
 import { number } from "./flags.js";
-import { openLogFile } from "./logfile.js";
+import { openLogFile } from "./log-file.js";
 
 /** Flags of the audit log, with kube-apiserver's names. */
 export interface AuditFlags {
@@ -57,7 +57,7 @@ export async function auditLog(flags: AuditFlags, warn: (line: string) => void):
 }
 
 async function policyIn(file: string, warn: (line: string) => void): Promise<AuditPolicy> {
-  const { readYamlText } = await import("../cluster/data/documents.js");
+  const { readYamlText } = await import("../cluster/copies/import-export/documents.js");
   const text = await readYamlText(file, warn);
   const { readPolicy } = await import("../server/audit/index.js");
   return readPolicy(text, warn).catch((error: Error) => {

@@ -21,13 +21,13 @@ const COMMANDS: Readonly<Record<string, LoadCommand>> = {
   fault: async () => (await import("./fault.js")).faultCommand(),
   snapshot: async () => (await import("./snapshot.js")).snapshotCommand(),
   ui: async () => (await import("./ui.js")).uiCommand(),
-  lab: async () => (await import("./lab/index.js")).labCommand(),
-  class: async () => (await import("./class/index.js")).classCommand(),
+  lab: async () => (await import("../labs/engine/index.js")).labCommand(),
+  class: async () => (await import("../labs/class/index.js")).classCommand(),
   export: async () => (await import("./data/export.js")).exportCommand(),
   import: async () => (await import("./data/import.js")).importCommand(),
   record: async () => (await import("./data/record.js")).recordCommand(),
   dns: async () => (await import("./dns/index.js")).dnsCommand(),
-  "envtest-assets": async () => (await import("./envtest/assets.js")).envtestAssetsCommand(),
+  "envtest-assets": async () => (await import("../testing/envtest/assets.js")).envtestAssetsCommand(),
 };
 
 /** An empty argument is usually an unset shell variable. As a name it could select every object, and as a folder the working directory. */

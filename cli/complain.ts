@@ -1,6 +1,6 @@
 /** Error messages of commands, on standard error. */
 import { fileURLToPath } from "node:url";
-import { LinesError } from "../kinds/text.js";
+import { LinesError } from "../api/kinds/text.js";
 import { explain } from "./errors.js";
 import { linesOf, tell, warn } from "./print.js";
 

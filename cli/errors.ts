@@ -1,4 +1,4 @@
-import { LinesError } from "../kinds/text.js";
+import { LinesError } from "../api/kinds/text.js";
 import { StorageError } from "../storage/errors.js";
 
 /** A mistake of the user, told in one line or in several separate ones. */

@@ -2,10 +2,10 @@ import os from "node:os";
 import path from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { ClusterOptions } from "../cluster/index.js";
-import { normalizeHost } from "../cluster/names.js";
-import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, PACES } from "../cluster/options.js";
+import { normalizeHost } from "../cluster/identity/certificate-names.js";
+import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, PACES } from "../cluster/options/index.js";
 import { PODS_MODES, type PodsMode } from "../dns/plugins/kubernetes/answer.js";
-import { findRelease, KUBERNETES_VERSIONS, NEWEST } from "../kinds/releases/index.js";
+import { findRelease, KUBERNETES_VERSIONS, NEWEST } from "../api/kinds/releases/index.js";
 import { CliError } from "./errors.js";
 import { addImageFlag, type ImageFlags } from "./images.js";
 

@@ -4,7 +4,7 @@ import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import type { Programs, WebProgram } from "../cluster/index.js";
-import type { PodProgram } from "../programs/own/types.js";
+import type { PodProgram } from "../containers/own/types.js";
 
 /** The bundle runs as a `vm.Script`, which has no `import()`: entry/instantiate.ts passes it in. */
 declare const __import: ((url: string) => Promise<unknown>) | undefined;
@@ -66,7 +66,7 @@ function programOf(file: string): PodProgram {
       const { default: given } = (await load(url)) as { readonly default?: unknown };
       if (typeof given === "function") return (given as PodProgram)(process, pod);
       // loaded here, so that --help does not wait for it
-      if (isWeb(given)) return (await import("../programs/own/run.js")).serving(given)(process, pod);
+      if (isWeb(given)) return (await import("../containers/own/run.js")).serving(given)(process, pod);
       throw new TypeError(`the default export of ${fileURLToPath(file)} is neither a function nor an object with a function fetch`);
     };
     try {

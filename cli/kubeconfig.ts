@@ -52,7 +52,7 @@ const isOwn = (file: string): boolean => path.basename(file) === "kubeconfig" &&
 async function remove({ state, path: where, kubeconfig }: KubeconfigFlags, command: Command): Promise<void> {
   if (where) throw new CliError("--path and --remove do not go together");
   const only = command.getOptionValueSource("state") === "cli" ? path.resolve(state) : undefined;
-  const { cleanKubeconfig } = await import("../cluster/kubeconfig/index.js");
+  const { cleanKubeconfig } = await import("../client/kubeconfig/index.js");
   if (kubeconfig !== undefined && isOwn(kubeconfig))
     throw new CliError(`${kubeconfig} belongs to the cluster itself; to remove both, delete ${path.dirname(kubeconfig)}`);
   const files = kubeconfig === undefined ? kubeconfigFiles(process.env.KUBECONFIG).filter((file) => !isOwn(file)) : [kubeconfig];

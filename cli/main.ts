@@ -41,10 +41,10 @@ async function main(): Promise<void> {
   });
   // the two programs that envtest starts take Go's flags, which Commander cannot parse
   const [, , name, ...words] = process.argv;
-  if (name === "kube-apiserver") return (await import("./envtest/apiserver.js")).runApiServer(words);
+  if (name === "kube-apiserver") return (await import("../testing/envtest/apiserver.js")).runApiServer(words);
   if (name === "etcd") {
-    const etcd = await (await import("./envtest/etcd.js")).beginEtcd(words);
-    return (await import("./envtest/host.js")).hostApiServers(etcd);
+    const etcd = await (await import("../testing/envtest/etcd.js")).beginEtcd(words);
+    return (await import("../testing/envtest/host.js")).hostApiServers(etcd);
   }
   endWhenUnread();
   try {

@@ -3,7 +3,7 @@ import { objectPath } from "../client/paths.js";
 import { STOPPED } from "../kubelet/node/status.js";
 import { type ClusterApi, addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
 import { CliError } from "./errors.js";
-import { nodeAddCommand } from "./nodeadd.js";
+import { nodeAddCommand } from "./node-add.js";
 import { print } from "./print.js";
 
 const NODES = "/api/v1/nodes";

@@ -1,7 +1,7 @@
 /** Prints the output of all commands, line by line: names, paths and messages from outside can neither begin a line nor contain codes for the terminal. */
 import { randomUUID } from "node:crypto";
 import pc from "picocolors";
-import { oneLine, quietJson } from "../kinds/text.js";
+import { oneLine, quietJson } from "../api/kinds/text.js";
 
 /** Replaces the beginning of mockube's own terminal codes until a line is written. It is random for each process, so no text from outside can contain it. */
 const CODE = pc.isColorSupported ? randomUUID() : undefined;

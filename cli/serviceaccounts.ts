@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import type { ServiceAccountOptions } from "../cluster/serviceaccounts.js";
+import type { ServiceAccountOptions } from "../cluster/identity/service-accounts.js";
 
 const several = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
 const list = (text: string, before: readonly string[] = []): readonly string[] => [...before, ...text.split(",")];

@@ -1,17 +1,17 @@
 import path from "node:path";
 import { Command, Option } from "commander";
 import type { Cluster, ClusterOptions } from "../cluster/index.js";
-import type { ServiceAccountOptions } from "../cluster/serviceaccounts.js";
-import { readTextFile } from "../cluster/text-file.js";
-import { readTokenFile } from "../server/auth/tokenfile.js";
+import type { ServiceAccountOptions } from "../cluster/identity/service-accounts.js";
+import { readTextFile } from "../cluster/options/text-file.js";
+import { readTokenFile } from "../server/auth/token-file.js";
 import { StorageError, sqliteName } from "../storage/index.js";
-import { resolveKubernetesVersion } from "../cluster/versionfile.js";
-import { unsupportedNodeMessage } from "../cluster/node-version.js";
+import { resolveKubernetesVersion } from "../cluster/state/version-file.js";
+import { unsupportedNodeMessage } from "../cluster/options/node-version.js";
 import { admissionSettings } from "./admission.js";
 import { type AuditFlags, addAuditFlags, auditLog } from "./audit.js";
 import { missingClassesIn } from "./data/classes.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
-import { whenOrphaned } from "./envtest/parent.js";
+import { whenOrphaned } from "../testing/envtest/parent.js";
 import { CliError } from "./errors.js";
 import {
   addClusterFlags,
@@ -31,8 +31,8 @@ import { giveBackWhenIdle, restrainHeap } from "./idle.js";
 import { ignoredByOld, ignoredInMemory } from "./ignored.js";
 import { programsOf } from "./images.js";
 import { createLog, LEVELS } from "./log.js";
-import { mustBeFree, openPage, type ClusterPage } from "./page/index.js";
-import { withPools } from "./nodepools.js";
+import { mustBeFree, openPage, type ClusterPage } from "../ui/server/index.js";
+import { withPools } from "./node-pools.js";
 import { dim, print, tell, warn } from "./print.js";
 import { addServiceAccountFlags, serviceAccountOptions } from "./serviceaccounts.js";
 import { quote } from "./shell.js";

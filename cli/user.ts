@@ -7,7 +7,7 @@ import { type ClusterApi, addTargetFlags, connect, kubeconfigFiles, kubeconfigOf
 import { CliError } from "./errors.js";
 import { print, printFile, tell } from "./print.js";
 import { quote } from "./shell.js";
-import type { UserCredential } from "../cluster/users.js";
+import type { UserCredential } from "../cluster/identity/users.js";
 
 interface AddFlags extends TargetFlags {
   readonly group?: readonly string[];
@@ -79,7 +79,7 @@ async function bind(api: ClusterApi, name: string, role: string, namespace: stri
 
 /** Refuses to replace a file that is not a kubeconfig of the same user. */
 async function mayReplace(file: string, name: string): Promise<void> {
-  const { contextName: contextOf } = await import("../cluster/kubeconfig/text.js");
+  const { contextName: contextOf } = await import("../client/kubeconfig/render.js");
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return "";
     throw error;
@@ -89,7 +89,7 @@ async function mayReplace(file: string, name: string): Promise<void> {
 }
 
 async function write(file: string, { access }: ClusterApi, user: UserCredential, namespace: string): Promise<string> {
-  const { renderUserKubeconfig: userKubeconfig } = await import("../cluster/kubeconfig/text.js");
+  const { renderUserKubeconfig: userKubeconfig } = await import("../client/kubeconfig/render.js");
   const text = userKubeconfig({ server: access.url, ca: access.insecure ? undefined : access.ca?.toString() }, user, namespace);
   if (file === "-") printFile(text);
   else await writeFile(file, text, { mode: 0o600 });
@@ -98,7 +98,7 @@ async function write(file: string, { access }: ClusterApi, user: UserCredential,
 
 /** Adds the user to the first file that has a current context, because kubectl uses that context. */
 async function merge(files: readonly string[], user: UserCredential, namespace: string): Promise<string> {
-  const { addUser } = await import("../cluster/kubeconfig/index.js");
+  const { addUser } = await import("../client/kubeconfig/index.js");
   const context = quote(await addUser(files, user, namespace));
   // kubectl does not know the context if KUBECONFIG is not set or names other files
   const told = kubeconfigFiles(process.env.KUBECONFIG);

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { type ClusterOptions, WEBHOOKS_MODES } from "../cluster/options.js";
-import { parseServiceOverrides } from "../cluster/services.js";
+import { type ClusterOptions, WEBHOOKS_MODES } from "../cluster/options/index.js";
+import { parseServiceOverrides } from "../cluster/network/service-overrides.js";
 
 export interface WebhookFlags {
   readonly service?: NonNullable<ClusterOptions["services"]>;

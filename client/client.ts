@@ -1,4 +1,4 @@
-import type { KubeObject } from "../kinds/object.js";
+import type { KubeObject } from "../api/kinds/object.js";
 import type { PatchType } from "../server/pipeline/patch.js";
 
 /** A resource: `{ group: "apps", version: "v1", resource: "statefulsets" }`. */

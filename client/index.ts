@@ -1,5 +1,5 @@
 export * from "./client.js";
-export { bindClient } from "./detached.js";
+export { bindClient } from "./bind.js";
 export { createInformers } from "./informers.js";
-export { createClient, userInfoFor } from "./pipelineclient.js";
+export { createClient, userInfoFor } from "./pipeline-client.js";
 export { ApiError, isAlreadyExists, isConflict, isForbidden, isInvalid, isNamespaceTerminating, isNotFound } from "../server/errors.js";

@@ -1,13 +1,13 @@
-import { isConvertedOutside, storageKey, storagePrefix, type Kind } from "../kinds/kind.js";
-import type { KubeObject } from "../kinds/object.js";
-import { KINDS } from "../kinds/registry.js";
-import { serves } from "../kinds/releases/index.js";
+import { isConvertedOutside, storageKey, storagePrefix, type Kind } from "../api/kinds/kind.js";
+import type { KubeObject } from "../api/kinds/object.js";
+import { KINDS } from "../api/kinds/registry.js";
+import { serves } from "../api/kinds/releases/index.js";
 import { readWrittenObject, isReadable, decodeEntry } from "../server/pipeline/objects.js";
 import type { Services } from "../server/pipeline/types.js";
 import type { KeyValue, StoreEvent, Watcher } from "../storage/store.js";
 import type { Informer, InformerHandler, Informers, ResourceRef } from "./client.js";
-import { IndexedInformer } from "./indexed.js";
-import type { DeferredInitialSync } from "./oldobjects.js";
+import { IndexedInformer } from "./indexed-informer.js";
+import type { DeferredInitialSync } from "./deferred-initial-sync.js";
 
 /**
  * Informers that read the store directly. They get events in the turn of the commit, so they are never behind a write that their user has awaited. They use the

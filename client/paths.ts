@@ -1,5 +1,5 @@
-import { quote } from "../apimachinery/field.js";
-import { nameIsPathSegment } from "../apimachinery/names.js";
+import { quote } from "../api/machinery/field.js";
+import { nameIsPathSegment } from "../api/machinery/names.js";
 import { badRequest } from "../server/errors.js";
 import type { ResourceRef } from "./client.js";
 

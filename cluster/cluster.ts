@@ -1,24 +1,24 @@
 import { type Client, bindClient, type Informers } from "../client/index.js";
-import type { Clock } from "../controllers/runtime/types.js";
+import type { Clock } from "../client/component/types.js";
 import type { PodsMode } from "../dns/plugins/kubernetes/answer.js";
 import { type App, createRequestHandler } from "./calls/app.js";
 import { type ClusterMethods, createClusterMethods } from "./calls/index.js";
-import type { SharedClusterConfig } from "./common.js";
-import type { ControlPlane } from "./controlplane.js";
-import type { AddFault } from "./faults.js";
-import { forkCluster } from "./fork/index.js";
-import { type Snapshot, snapshotCluster } from "./fork/snapshot.js";
-import { restore } from "./snapshots/restore.js";
-import type { EtcdPort } from "./etcd/port.js";
-import type { IngressPorts } from "./ingress/index.js";
-import { type AdminConnection, kubeconfigFileGetter, renderKubeconfig, lazyKubeconfigFile, type ContextChange, renderUserKubeconfig } from "./kubeconfig/index.js";
-import { urlHost } from "./names.js";
-import type { RecordedRequests } from "./recorded.js";
-import { assertNoOptions } from "./rules.js";
-import { trackCalls } from "./skipping/heard.js";
-import type { ManualTime } from "./time.js";
-import { validateUserOptions, type UserCredential, type UserOptions } from "./users.js";
-import type { Why } from "./why.js";
+import type { SharedClusterConfig } from "./shared-config.js";
+import type { ControlPlane } from "./control-plane.js";
+import type { AddFault } from "./faults/index.js";
+import { forkCluster } from "./copies/fork/index.js";
+import { type Snapshot, snapshotCluster } from "./copies/fork/snapshot.js";
+import { restore } from "./copies/snapshots/restore.js";
+import type { EtcdPort } from "./control/etcd/listener.js";
+import type { IngressPorts } from "./network/ingress/index.js";
+import { type AdminConnection, kubeconfigFileGetter, renderKubeconfig, lazyKubeconfigFile, type ContextChange, renderUserKubeconfig } from "../client/kubeconfig/index.js";
+import { urlHost } from "./identity/certificate-names.js";
+import type { RecordedRequests } from "./faults/request-recorder.js";
+import { assertNoOptions } from "./options/rules.js";
+import { trackCalls } from "./time/skipping/track-calls.js";
+import type { ManualTime } from "./time/settle.js";
+import { validateUserOptions, type UserCredential, type UserOptions } from "./identity/users.js";
+import type { Why } from "./calls/why.js";
 
 /** A user's certificate and key in PEM, and a kubeconfig with them. */
 export interface User extends UserCredential {

@@ -1,22 +1,22 @@
 /** The library: `import { startCluster } from "mockube"`. */
 
 export { ApiError, type Client, type Informers, type ResourceClient, type ResourceRef } from "../client/index.js";
-export { type ManualClock, manualClock, systemClock } from "../controllers/runtime/clock.js";
-export type { Clock, Logger } from "../controllers/runtime/types.js";
-export type { KubeObject } from "../kinds/object.js";
+export { type ManualClock, manualClock, systemClock } from "../client/clock/clock.js";
+export type { Clock, Logger } from "../client/component/types.js";
+export type { KubeObject } from "../api/kinds/object.js";
 export type { NodePool } from "../kubelet/index.js";
 export type { AuditEvent, AuditPolicy } from "../server/audit/index.js";
-export type { AuditSettings } from "./audit.js";
-export type { Process as PodProcess } from "../programs/program.js";
-export type { ProgramContext, PodProgram, Programs, WebProgram } from "../programs/own/types.js";
+export type { AuditSettings } from "./faults/audit.js";
+export type { Process as PodProcess } from "../containers/program.js";
+export type { ProgramContext, PodProgram, Programs, WebProgram } from "../containers/own/types.js";
 export type { Cluster, User } from "./cluster.js";
-export type { AddFault, Fault, FaultOptions, NodeFault } from "./faults.js";
-export { AUTHORIZATION_MODES, type AuthorizationMode, type ClusterOptions, ENVIRONMENTS, IMAGE_MODES, PACES } from "./options.js";
-export type { RequestRecordingOptions, RecordedRequests } from "./recorded.js";
+export type { AddFault, Fault, FaultOptions, NodeFault } from "./faults/index.js";
+export { AUTHORIZATION_MODES, type AuthorizationMode, type ClusterOptions, ENVIRONMENTS, IMAGE_MODES, PACES } from "./options/index.js";
+export type { RequestRecordingOptions, RecordedRequests } from "./faults/request-recorder.js";
 export type { RequestSelection } from "../server/faults/selection.js";
-export type { Snapshot } from "./fork/snapshot.js";
+export type { Snapshot } from "./copies/fork/snapshot.js";
 export { startCluster } from "./start.js";
-export type { UserOptions } from "./users.js";
+export type { UserOptions } from "./identity/users.js";
 export { startClusterInThread, type ThreadCluster, type ThreadOptions } from "./worker/index.js";
 export {
   type AnyObject,
@@ -31,5 +31,5 @@ export {
   WaitError,
   type WaitOptions,
 } from "./calls/index.js";
-export type { Explanation, Reason, Why, WhyOptions } from "./why.js";
+export type { Explanation, Reason, Why, WhyOptions } from "./calls/why.js";
 export * from "./deprecated.js";

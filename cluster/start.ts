@@ -2,36 +2,36 @@ import { randomInt } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { createClient } from "../client/index.js";
-import { manualClock } from "../controllers/runtime/clock.js";
-import { steadyClock } from "../controllers/runtime/steady-clock.js";
-import type { Clock } from "../controllers/runtime/types.js";
+import { manualClock } from "../client/clock/clock.js";
+import { steadyClock } from "../client/clock/steady-clock.js";
+import type { Clock } from "../client/component/types.js";
 import { DEFAULT_COREFILE, defaultCorefile } from "../dns/corefile/default.js";
-import { event } from "../kinds/core/event/index.js";
-import { storagePrefix } from "../kinds/kind.js";
+import { event } from "../api/kinds/core/event/index.js";
+import { storagePrefix } from "../api/kinds/kind.js";
 import { openStore, startCompaction } from "../storage/index.js";
-import { openAudit } from "./audit.js";
-import { startComponentsAndDns } from "./begin.js";
-import { bootstrap } from "./bootstrap.js";
-import { validateClusterOptions } from "./checkedoptions.js";
-import { type ClockFile, clockFile } from "./clockfile.js";
+import { openAudit } from "./faults/audit.js";
+import { startComponentsAndDns } from "./components/start.js";
+import { bootstrap } from "./components/bootstrap.js";
+import { validateClusterOptions } from "./options/validate.js";
+import { type ClockFile, clockFile } from "./state/clock-file.js";
 import { type Cluster, createClusterHandle, adminConnection } from "./cluster.js";
-import { resolveSettings, withCredentials } from "./common.js";
-import { listenControlGrpc } from "./control/port.js";
-import { type ControlPlane, createControlPlane } from "./controlplane.js";
-import { importStartObjects, readStartObjects } from "./data/start.js";
-import { listen } from "./front.js";
-import { kubeconfigDestinations, forgetKubeconfig, type ContextChange, writeKubeconfig } from "./kubeconfig/index.js";
-import { publishNodePorts } from "./nodeports.js";
-import { createDeferredStart, idleOrBusy, isLargeCluster } from "./latestart.js";
-import { prepareStateCleanup } from "./leftovers.js";
-import type { ClusterOptions } from "./options.js";
-import { createDeferred } from "./signal.js";
-import { skippingClock } from "./skipping/clock.js";
-import { removeStaging, rollBackFiles } from "./snapshots/staging.js";
-import { removeFolder, temporaryFolder } from "./temporary/index.js";
-import { createShutdownStack, type ShutdownStack } from "./undo.js";
-import { beginUpgrade, type Upgrade } from "./upgrade.js";
-import { writeVersionFile, resolveKubernetesVersion } from "./versionfile.js";
+import { resolveSettings, withCredentials } from "./shared-config.js";
+import { listenControlGrpc } from "./control/grpc-listener.js";
+import { type ControlPlane, createControlPlane } from "./control-plane.js";
+import { importStartObjects, readStartObjects } from "./copies/import-export/start.js";
+import { listen } from "./http-server.js";
+import { kubeconfigDestinations, forgetKubeconfig, type ContextChange, writeKubeconfig } from "../client/kubeconfig/index.js";
+import { publishNodePorts } from "./network/node-ports.js";
+import { createDeferredStart, idleOrBusy, isLargeCluster } from "./components/deferred-start.js";
+import { prepareStateCleanup } from "./state/cleanup.js";
+import type { ClusterOptions } from "./options/index.js";
+import { createDeferred } from "./components/deferred.js";
+import { skippingClock } from "./time/skipping/clock.js";
+import { removeStaging, rollBackFiles } from "./copies/snapshots/staging.js";
+import { removeFolder, temporaryFolder } from "./state/temporary/index.js";
+import { createShutdownStack, type ShutdownStack } from "./shutdown-stack.js";
+import { beginUpgrade, type Upgrade } from "./state/upgrade.js";
+import { writeVersionFile, resolveKubernetesVersion } from "./state/version-file.js";
 
 /**
  * Starts a cluster: store → server → controllers and kubelet → DNS; ready when this resolves. Errors: StorageError, or the operating system's for ports and
@@ -71,7 +71,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     if (folder && store.count("") > 0 && previous !== options.kubernetesVersion) upgrade = beginUpgrade(folder, store, previous);
     if (folder) writeVersionFile(folder, options.kubernetesVersion);
     if (options.fromSnapshot !== undefined) {
-      const { restoreSnapshot } = await import("./etcd/restore.js");
+      const { restoreSnapshot } = await import("./control/etcd/restore.js");
       await restoreSnapshot(store, options.fromSnapshot);
     }
     const compaction = startCompaction(store, { clock, onError: (error) => log.error({ error: String(error) }, "compaction failed") });
@@ -107,7 +107,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     const port = await listen(plane, options.port ?? 0, () => ready, shutdown);
     if (options.control) await listenControlGrpc(plane, options.control.port, () => ready, shutdown);
     if (options.etcd) {
-      const { openEtcd } = await import("./etcd/port.js");
+      const { openEtcd } = await import("./control/etcd/listener.js");
       plane.etcd = await openEtcd(plane, options.etcd.port, shutdown);
       // clients of etcd's API read what is stored
       shutdown.add(plane.context.heartbeats.watch());
@@ -131,7 +131,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     await startComponentsAndDns(plane, options.dnsPort ?? 0, shutdown, { progress, start: late?.start });
     if (options.publishNodePorts) await openNodePorts(plane, options.publishNodePorts, shutdown);
     if (options.publishIngress) {
-      const { openIngress } = await import("./ingress/index.js");
+      const { openIngress } = await import("./network/ingress/index.js");
       plane.ingress = await openIngress(plane, options.publishIngress, shutdown);
     }
     const connection = adminConnection(common, port);

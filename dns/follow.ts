@@ -1,5 +1,5 @@
 import type { Informers, ResourceRef } from "../client/client.js";
-import type { KubeObject } from "../kinds/object.js";
+import type { KubeObject } from "../api/kinds/object.js";
 import type { ClusterZone } from "./plugins/kubernetes/zone.js";
 
 const core = (resource: string): ResourceRef => ({ group: "", version: "v1", resource });

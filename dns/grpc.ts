@@ -1,6 +1,6 @@
-import { DnsService } from "../grpc/generated/dns_pb.js";
-import { type GrpcTls, listenGrpc, status } from "../grpc/server.js";
-import { type GrpcHandler, implement } from "../grpc/service.js";
+import { DnsService } from "../api/grpc/generated/dns_pb.js";
+import { type GrpcTls, listenGrpc, status } from "../api/grpc/server.js";
+import { type GrpcHandler, implement } from "../api/grpc/service.js";
 import type { DnsExchange, DnsPeer } from "./exchange.js";
 import type { Listening } from "./responder.js";
 import { receive } from "./wire/message.js";

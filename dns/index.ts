@@ -1,9 +1,9 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import type { Informers } from "../client/client.js";
-import type { Clock, Logger } from "../controllers/runtime/types.js";
-import type { GrpcTls } from "../grpc/server.js";
-import { decodeText } from "../kinds/text.js";
+import type { Clock, Logger } from "../client/component/types.js";
+import type { GrpcTls } from "../api/grpc/server.js";
+import { decodeText } from "../api/kinds/text.js";
 import { DEFAULT_COREFILE, defaultCorefile, forwardBlock } from "./corefile/default.js";
 import { CorefileError, type ServerBlock } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
@@ -14,7 +14,7 @@ import { createMetrics } from "./metrics.js";
 import type { DnsHandler, Print } from "./plugin.js";
 import type { PodsMode } from "./plugins/kubernetes/answer.js";
 import { ClusterZone } from "./plugins/kubernetes/zone.js";
-import type { PodDnsOptions, PodDnsServer } from "./podserver.js";
+import type { PodDnsOptions, PodDnsServer } from "./pod-server.js";
 import type { Listening } from "./responder.js";
 import { CorefileServer } from "./server.js";
 
@@ -129,7 +129,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
       following.begin();
       return server.blocks.resolve(request);
     };
-    const inPod: DnsResponder["inPod"] = async (pod) => (await import("./podserver.js")).createPodServer(pod, { ...common, cluster: current(), resolve: ask });
+    const inPod: DnsResponder["inPod"] = async (pod) => (await import("./pod-server.js")).createPodServer(pod, { ...common, cluster: current(), resolve: ask });
     return { port, extra, grpcPort, zone, ask, exchange: exchangeOf(server), metrics, inPod, stop: unwind };
   } catch (error) {
     await unwind();

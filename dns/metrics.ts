@@ -1,4 +1,4 @@
-import { Histogram, labelText, type MetricFamily, type MetricLabels, type MetricSample, formatMetrics } from "../kinds/prometheus.js";
+import { Histogram, labelText, type MetricFamily, type MetricLabels, type MetricSample, formatMetrics } from "../api/kinds/prometheus.js";
 import { typeNumber } from "./wire/types.js";
 
 export interface SeriesLabels {

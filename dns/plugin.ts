@@ -1,4 +1,4 @@
-import type { Clock, Logger } from "../controllers/runtime/types.js";
+import type { Clock, Logger } from "../client/component/types.js";
 import type { CorefileDirective, ServerBlock } from "./corefile/directive.js";
 import type { Metrics } from "./metrics.js";
 import type { PodsMode } from "./plugins/kubernetes/answer.js";

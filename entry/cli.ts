@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** dist/cli/main.js, the `mockube` executable. The commands are in cli/. */
 import { writeSync } from "node:fs";
-import { isNodeTooOld, unsupportedNodeMessage } from "../cluster/node-version.js";
+import { isNodeTooOld, unsupportedNodeMessage } from "../cluster/options/node-version.js";
 import { load } from "./load.js";
 
 if (isNodeTooOld(process.versions.node)) {

@@ -1,5 +1,5 @@
 /** dist/cluster/index.js, which `import "mockube"` resolves to. It lists every value that cluster/index.ts exports. */
-import { isNodeTooOld, unsupportedNodeMessage } from "../cluster/node-version.js";
+import { isNodeTooOld, unsupportedNodeMessage } from "../cluster/options/node-version.js";
 import { load } from "./load.js";
 
 if (isNodeTooOld(process.versions.node)) throw new Error(unsupportedNodeMessage(process.versions.node));

@@ -1,8 +1,8 @@
 /** Finds the pod or the node that has an address. */
 import type { Informers } from "../client/client.js";
-import { cidrContains, parseCIDRSloppy, parseIPSloppy } from "../apimachinery/ip.js";
-import { NODES, type Node, PODS, type Pod } from "../controllers/runtime/api.js";
-import { isPodTerminal } from "../controllers/runtime/podutil.js";
+import { cidrContains, parseCIDRSloppy, parseIPSloppy } from "../api/machinery/ip.js";
+import { NODES, type Node, PODS, type Pod } from "../client/api.js";
+import { isPodTerminal } from "../client/helpers/pod-util.js";
 
 export interface Addresses {
   /** A pod with an address of its own. Pods with `hostNetwork` have none. */

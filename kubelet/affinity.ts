@@ -1,4 +1,4 @@
-import type { Place } from "../programs/container.js";
+import type { Place } from "../containers/container.js";
 
 /** How many clients of services are remembered. */
 const MOST = 10_000;

@@ -1,10 +1,10 @@
-import type { Pod } from "../controllers/runtime/api.js";
+import type { Pod } from "../client/api.js";
 import { type ContainerCourse, courseOf, KILLED, type ContainerEnding } from "./course.js";
 import { pullsAlways } from "./identity.js";
 import { factsOf, type ImageFacts, missing } from "./images/index.js";
 import { fullName, parseReference, type ImageReference } from "./images/reference.js";
 import { isRefused } from "./ports.js";
-import { type ContainerSpec, type ContainerRuntime, isWork, PROBES, type ProbeType } from "./runtimemanager/runtime.js";
+import { type ContainerSpec, type ContainerRuntime, isWork, PROBES, type ProbeType } from "./runtime-manager/runtime.js";
 
 /** The result of an image pull. `message` is the runtime's error, as Events and the waiting state show it. */
 export type Pull = { readonly ok: true } | { readonly ok: false; readonly message: string; readonly reason?: "InvalidImageName" | "ErrImageNeverPull" };

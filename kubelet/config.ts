@@ -1,8 +1,8 @@
 /** Finds ConfigMaps and Secrets that a pod needs for its volumes and environments, and that do not exist. Pure. */
-import type { WithObjectMeta, Pod } from "../controllers/runtime/api.js";
-import type * as core from "../kinds/schema/api/core.v1.js";
-import type { ContainerSpec } from "./runtimemanager/runtime.js";
-import { findFallibleVolumes, ROOT_CA, type VolumeFailure } from "./volumemanager/volumes.js";
+import type { WithObjectMeta, Pod } from "../client/api.js";
+import type * as core from "../api/kinds/schema/api/core.v1.js";
+import type { ContainerSpec } from "./runtime-manager/runtime.js";
+import { findFallibleVolumes, ROOT_CA, type VolumeFailure } from "./volume-manager/volumes.js";
 
 /** A ConfigMap or a Secret. Only ConfigMaps have `binaryData`. */
 export type ConfigObject = WithObjectMeta<core.ConfigMap>;

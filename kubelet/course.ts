@@ -2,7 +2,7 @@
 import { isQuiet, isShell, readCommand } from "./command.js";
 import type { ImageFacts } from "./images/index.js";
 import { isAsItComes } from "./ports.js";
-import type { ContainerSpec, ContainerRuntime } from "./runtimemanager/runtime.js";
+import type { ContainerSpec, ContainerRuntime } from "./runtime-manager/runtime.js";
 
 /** How a container ends by itself. */
 export interface ContainerEnding {

@@ -1,9 +1,9 @@
 /** The informers for Services and their endpoints. */
 import type { Informer, Informers } from "../client/client.js";
-import type { WithObjectMeta } from "../controllers/runtime/api.js";
-import type { KubeObject } from "../kinds/object.js";
-import type * as core from "../kinds/schema/api/core.v1.js";
-import type { EndpointSlice } from "../kinds/schema/api/discovery.v1.js";
+import type { WithObjectMeta } from "../client/api.js";
+import type { KubeObject } from "../api/kinds/object.js";
+import type * as core from "../api/kinds/schema/api/core.v1.js";
+import type { EndpointSlice } from "../api/kinds/schema/api/discovery.v1.js";
 
 export type StoredService = WithObjectMeta<core.Service>;
 

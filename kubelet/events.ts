@@ -1,5 +1,5 @@
 import { imageSize, pullsAlways } from "./identity.js";
-import type { ContainerRuntime } from "./runtimemanager/runtime.js";
+import type { ContainerRuntime } from "./runtime-manager/runtime.js";
 
 /** An Event about one container, or about the pod where `fieldPath` is absent. */
 export interface PodEvent {

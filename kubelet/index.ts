@@ -1,6 +1,6 @@
-import type { Node } from "../controllers/runtime/api.js";
-import type { Controller } from "../controllers/runtime/types.js";
-import { lacks, NEWEST, type Release } from "../kinds/releases/index.js";
+import type { Node } from "../client/api.js";
+import type { Controller } from "../client/component/types.js";
+import { lacks, NEWEST, type Release } from "../api/kinds/releases/index.js";
 import type { Behaviour, ImageChoice } from "./behaviour.js";
 import type { ContainerAccess } from "./inside/types.js";
 import { type NodePodsOptions, runPods } from "./kubelet.js";

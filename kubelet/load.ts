@@ -1,6 +1,6 @@
 /** The simulated processor load of a Service, from its annotation. Its ready endpoints share the load, so that more pods have less each. */
 import type { Informers } from "../client/client.js";
-import type { Pod } from "../controllers/runtime/api.js";
+import type { Pod } from "../client/api.js";
 import { type StoredService, serviceOf, servicesIn, slicesIn } from "./endpoints.js";
 
 const LOADED = "load/namespace";

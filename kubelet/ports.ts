@@ -2,9 +2,9 @@
  * Finds probes of ports on which the container does not listen. That is known for an unchanged image and for a program that only sleeps, where the container is
  * alone in its pod.
  */
-import type { Pod } from "../controllers/runtime/api.js";
-import { isSidecar } from "../kinds/core/pod/visit.js";
-import type { ContainerSpec, Probe } from "./runtimemanager/runtime.js";
+import type { Pod } from "../client/api.js";
+import { isSidecar } from "../api/kinds/core/pod/visit.js";
+import type { ContainerSpec, Probe } from "./runtime-manager/runtime.js";
 
 export const TOKEN_MOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 

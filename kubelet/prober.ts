@@ -1,14 +1,14 @@
 /** Runs the probes that an annotation makes fail, and those that a running program answers. All other probes always pass, and cost nothing. */
-import { milliseconds } from "../apimachinery/int64.js";
+import { milliseconds } from "../api/machinery/int64.js";
 import type { Failing } from "./behaviour.js";
 import { killing, type PodEvent, createProbeWarningEvent, unhealthy } from "./events.js";
 import type { ProbeResult } from "./inside/asking.js";
 import { atPace } from "./pace.js";
-import type { Interrupt } from "./podworkers/interrupts.js";
-import type { PodView } from "./podworkers/view.js";
+import type { Interrupt } from "./pod-workers/interrupts.js";
+import type { PodView } from "./pod-workers/view.js";
 import { refusal } from "./ports.js";
-import { type ContainerRuntime, PROBES, type Probe, type ProbeMemory, type ProbeType } from "./runtimemanager/runtime.js";
-import { endContainer } from "./runtimemanager/stopping.js";
+import { type ContainerRuntime, PROBES, type Probe, type ProbeMemory, type ProbeType } from "./runtime-manager/runtime.js";
+import { endContainer } from "./runtime-manager/stopping.js";
 
 /** The parts of a pod's view that probes need. */
 type ProbedPod = Pick<PodView, "pod" | "runtime" | "now" | "behaviour" | "pace" | "runner">;

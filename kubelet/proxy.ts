@@ -1,12 +1,12 @@
 /** Routes connections to services, as kube-proxy does on every node. Source: pkg/proxy/iptables/proxier.go, the default mode. */
 import type { Informers } from "../client/client.js";
-import type { ServicePort } from "../kinds/schema/api/core.v1.js";
-import type { Place, Protocol, Route } from "../programs/container.js";
-import { ZONE } from "../kinds/core/node/labels.js";
+import type { ServicePort } from "../api/kinds/schema/api/core.v1.js";
+import type { Place, Protocol, Route } from "../containers/container.js";
+import { ZONE } from "../api/kinds/core/node/labels.js";
 import { type Addresses, internalAddress, isWithin } from "./addresses.js";
 import { createAffinity } from "./affinity.js";
 import { isProxied, type StoredService, servicesIn, slicesByService } from "./endpoints.js";
-import { createHostPorts } from "./hostports.js";
+import { createHostPorts } from "./host-ports.js";
 import { type TrafficOrigin, type ServiceEndpoint, selectEndpoints } from "./topology.js";
 
 const BY_ADDRESS = "proxy/address";

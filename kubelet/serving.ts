@@ -1,13 +1,13 @@
 /** Serves container logs, exec, attach and port-forward for a node. Sources: pkg/kubelet/kubelet_pods.go, containerd's internal/cri/server. */
 import type { Duplex } from "node:stream";
-import type { Pod } from "../controllers/runtime/api.js";
-import type { PodLogOptions } from "../kinds/schema/api/core.v1.js";
-import type { Containers, Execution, WindowSize, ProcessStreams } from "../programs/container.js";
+import type { Pod } from "../client/api.js";
+import type { PodLogOptions } from "../api/kinds/schema/api/core.v1.js";
+import type { Containers, Execution, WindowSize, ProcessStreams } from "../containers/container.js";
 import { notExecutable } from "./course.js";
 import { execID, networkPath, sandboxID } from "./identity.js";
 import type { ContainerAccess } from "./inside/types.js";
 import type { ContainerLogs, LogChunks } from "./logs/index.js";
-import { statusesOf } from "./runtimemanager/runtime.js";
+import { statusesOf } from "./runtime-manager/runtime.js";
 
 export interface ContainerKey {
   readonly namespace: string;

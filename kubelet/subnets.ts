@@ -2,7 +2,7 @@
  * The /24 networks of nodes, by number. The first 256 are those of 10.244.0.0/16. Larger clusters also use the rest of 10.0.0.0/8, except the networks that
  * overlap with the addresses of Services.
  */
-import { cidrContains, type ParsedCIDR, parseCIDRSloppy } from "../apimachinery/ip.js";
+import { cidrContains, type ParsedCIDR, parseCIDRSloppy } from "../api/machinery/ip.js";
 
 export interface Subnets {
   readonly count: number;

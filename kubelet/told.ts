@@ -1,9 +1,9 @@
-import type { Pod } from "../controllers/runtime/api.js";
+import type { Pod } from "../client/api.js";
 import { type Behaviour, type ImageChoice, neverPulled, noRepository, describeMissingTag, type Pull, createImageBehaviour } from "./behaviour.js";
 import { UNITS } from "./command.js";
 import type { ContainerEnding } from "./course.js";
 import { canonicalImage } from "./identity.js";
-import type { ContainerSpec } from "./runtimemanager/runtime.js";
+import type { ContainerSpec } from "./runtime-manager/runtime.js";
 
 /**
  * Prefix of the annotations that control simulated pods, for all containers or, with the suffix `.<container>`, for one. examples/failures/README.md has an

@@ -1,10 +1,10 @@
 /** The simulated cpu and memory usage of containers, from annotations or else from their requests. Pure. */
 import type { Informers } from "../client/client.js";
-import type { Node, Pod } from "../controllers/runtime/api.js";
-import { inUnits, isQuantity } from "../apimachinery/quantity.js";
+import type { Node, Pod } from "../client/api.js";
+import { inUnits, isQuantity } from "../api/machinery/quantity.js";
 import { createLoad } from "./load.js";
 import { atPace, type PacedDuration, type Pace } from "./pace.js";
-import { type ContainerSpec, statusesOf } from "./runtimemanager/runtime.js";
+import { type ContainerSpec, statusesOf } from "./runtime-manager/runtime.js";
 import { readContainerAnnotation } from "./told.js";
 
 export interface ComputeUsage {

@@ -1,6 +1,6 @@
 /** The user that a container runs as. */
-import type { Pod } from "../controllers/runtime/api.js";
-import type { ContainerSpec } from "./runtimemanager/runtime.js";
+import type { Pod } from "../client/api.js";
+import type { ContainerSpec } from "./runtime-manager/runtime.js";
 
 /**
  * Why `runAsNonRoot` forbids the container to start; undefined when it may. `user`: the user of its image, if known. Source:

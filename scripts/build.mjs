@@ -64,7 +64,7 @@ await build({
   footer: { js: "});" },
   supported: { "dynamic-import": false },
 });
-copyFileSync(at("kinds/schema/descriptions.json"), `${outdir}/bundle/descriptions.json`);
+copyFileSync(at("api/kinds/schema/descriptions.json"), `${outdir}/bundle/descriptions.json`);
 
 // The entry points, which share one loader. An old Node must be able to run them as far as the version check.
 const OLDEST_NODE = "node12.22";
@@ -92,7 +92,7 @@ for (const format of [esm, cjs]) {
   // The helpers for test runners, which import the library by its name.
   await build({
     ...format,
-    entryPoints: Object.fromEntries(runners.map((name) => [`runners/${name}`, `cluster/runners/${name}.ts`])),
+    entryPoints: Object.fromEntries(runners.map((name) => [`runners/${name}`, `testing/runners/${name}.ts`])),
     external: ["mockube", "vitest", "@jest/globals"],
   });
 }
@@ -100,7 +100,7 @@ for (const format of [esm, cjs]) {
 // The benchmarks, which measure the built library.
 await build({
   ...esm,
-  entryPoints: { "bench/main": "bench/main.ts", "bench/ceiling": "bench/ceiling.ts" },
+  entryPoints: { "bench/main": "scripts/bench/main.ts", "bench/ceiling": "scripts/bench/ceiling.ts" },
   external: [...NATIVE, "playwright-core"],
   // bundled CommonJS packages load Node's modules with require
   banner: { js: 'import { createRequire as __createRequire } from "node:module"; const require = __createRequire(import.meta.url);' },

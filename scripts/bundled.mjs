@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
-const kubernetes = JSON.parse(readFileSync(new URL("../kinds/schema/facts.json", import.meta.url), "utf8")).version;
+const kubernetes = JSON.parse(readFileSync(new URL("../api/kinds/schema/facts.json", import.meta.url), "utf8")).version;
 
 /** Parts of dist/ that are not npm packages. */
 const OTHERS = [

@@ -6,7 +6,7 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 process.chdir(root);
 const { outputFiles } = await build({
   absWorkingDir: root,
-  entryPoints: ["scripts/apicoverage/main.ts"],
+  entryPoints: ["scripts/api-coverage/main.ts"],
   bundle: true,
   write: false,
   format: "esm",

@@ -8,9 +8,9 @@ import { fileURLToPath } from "node:url";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** mockube's own API, which is shipped to users, and the APIs of other projects that mockube serves. */
-const SOURCES = ["proto", "grpc/proto"];
-const OUTPUT = "grpc/generated";
-const TEMPLATE = "grpc/buf.gen.yaml";
+const SOURCES = ["proto", "api/grpc/proto"];
+const OUTPUT = "api/grpc/generated";
+const TEMPLATE = "api/grpc/buf.gen.yaml";
 export const CHECKSUM_FILE = path.join(root, OUTPUT, "checksum.txt");
 
 /** Covers the sources and the generated code, so that a test can detect a stale or edited file without running buf. */

@@ -11,7 +11,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { isCurrent } from "./current.mjs";
-import { FOLDER, makeModule, placeOf } from "./release/gomodule.mjs";
+import { FOLDER, makeModule, placeOf } from "./release/go-module.mjs";
 import { makePackage, publicManifest, shipped } from "./release/npm.mjs";
 import { makeRepository } from "./release/repository.mjs";
 import { makeWheel } from "./release/wheel.mjs";

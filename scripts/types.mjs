@@ -10,7 +10,7 @@ import { bundleDeclarations } from "./declarations.mjs";
 const root = fileURLToPath(new URL("..", import.meta.url));
 
 /** The helpers for test runners, by name. They import the library like its users do. */
-export const runners = readdirSync(path.join(root, "cluster/runners"))
+export const runners = readdirSync(path.join(root, "testing/runners"))
   .map((file) => /^(vitest|jest|mocha|node-test)\.ts$/.exec(file)?.[1])
   .filter(Boolean);
 /** The path of the library, relative to them. */
@@ -24,15 +24,15 @@ export async function writeTypes(outdir) {
     await promisify(execFile)(process.execPath, [tsc, "-p", path.join(root, "tsconfig.build.json"), "--outDir", apart], { cwd: root });
     const text = bundleDeclarations(path.join(apart, "cluster/index.d.ts"));
     for (const file of ["index.d.ts", "index.d.cts"]) writeFileSync(path.join(outdir, "cluster", file), text);
-    for (const name of [...runners, "pertest"]) {
-      const own = readFileSync(path.join(apart, `cluster/runners/${name}.d.ts`), "utf8");
+    for (const name of [...runners, "per-test"]) {
+      const own = readFileSync(path.join(apart, `testing/runners/${name}.d.ts`), "utf8");
       for (const [type, extension] of [
         [".d.ts", ".js"],
         [".d.cts", ".cjs"],
       ])
         writeFileSync(
           path.join(outdir, "runners", name + type),
-          own.replaceAll('"mockube"', JSON.stringify(library(extension))).replaceAll("./pertest.js", `./pertest${extension}`),
+          own.replaceAll('"mockube"', JSON.stringify(library(extension))).replaceAll("./per-test.js", `./per-test${extension}`),
         );
     }
   } finally {

@@ -1,11 +1,11 @@
-import { sameJson } from "../kinds/gofmt.js";
-import type { KindCatalogue } from "../kinds/catalogue.js";
-import { customResourceDefinition } from "../kinds/apiextensions/customresourcedefinition/index.js";
-import { isConditionTrue } from "../kinds/apiextensions/definition/conditions.js";
-import { kindsOf } from "../kinds/apiextensions/kind.js";
-import { type Conversion, type Kind, storagePrefix } from "../kinds/kind.js";
-import type { KubeObject } from "../kinds/object.js";
-import type { CustomResourceConversion, CustomResourceDefinition, WebhookConversion } from "../kinds/schema/api/apiextensions.v1.js";
+import { sameJson } from "../api/kinds/go-fmt.js";
+import type { KindCatalogue } from "../api/kinds/catalogue.js";
+import { customResourceDefinition } from "../api/kinds/apiextensions/customresourcedefinition/index.js";
+import { isConditionTrue } from "../api/kinds/apiextensions/definition/conditions.js";
+import { kindsOf } from "../api/kinds/apiextensions/kind.js";
+import { type Conversion, type Kind, storagePrefix } from "../api/kinds/kind.js";
+import type { KubeObject } from "../api/kinds/object.js";
+import type { CustomResourceConversion, CustomResourceDefinition, WebhookConversion } from "../api/kinds/schema/api/apiextensions.v1.js";
 import type { KeyValue, Store, Watcher } from "../storage/store.js";
 import { decodeEntry } from "./pipeline/objects.js";
 

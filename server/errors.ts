@@ -2,8 +2,8 @@
  * The catalogue of API errors. Every answer without a 2xx code is an `ApiError` from this file; texts, reasons and codes are those of apimachinery's
  * pkg/api/errors.
  */
-import { quote } from "../apimachinery/field.js";
-import type { FieldError } from "../apimachinery/field.js";
+import { quote } from "../api/machinery/field.js";
+import type { FieldError } from "../api/machinery/field.js";
 
 export interface StatusCause {
   reason?: string;

@@ -1,8 +1,8 @@
-import { LogStore, type LogStoreOptions } from "./logstore.js";
+import { LogStore, type LogStoreOptions } from "./log-store.js";
 import { MemoryLog } from "./memory/log.js";
-import type { RingLimits } from "./ring.js";
+import type { RingLimits } from "./ring-buffer.js";
 import { type SqliteDriver, driver } from "./sqlite/driver.js";
-import type { LiveOptions } from "./sqlite/live.js";
+import type { LiveOptions } from "./sqlite/live-entries.js";
 import { SqliteLog } from "./sqlite/log.js";
 import { openDatabase, toStorageError } from "./sqlite/open.js";
 import { schema } from "./sqlite/schema.js";

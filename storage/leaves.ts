@@ -1,8 +1,8 @@
 /** The order of the live keys. They are in leaves of a few hundred, so that an insert moves little, and a count adds up the sizes of leaves. */
 import { compareKeys, prefixEnd } from "./keys.js";
-import { PACKED_LEAF_LIMIT, type PackedEntry, PackedLeaf, buildPackedLeaves, asPackedEntry } from "./restingleaf.js";
+import { PACKED_LEAF_LIMIT, type PackedEntry, PackedLeaf, buildPackedLeaves, asPackedEntry } from "./packed-leaf.js";
 import type { KeyValue } from "./store.js";
-import { LazyKeyRange } from "./unreadkeys.js";
+import { LazyKeyRange } from "./lazy-key-range.js";
 
 /** The place of a key. It stays when the entry is replaced, so an update needs one map lookup and moves nothing. */
 export interface KeySlot {

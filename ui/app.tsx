@@ -9,7 +9,7 @@ import { type FilmListener, follow, followWhileSeen } from "./follow.js";
 import { detailsOf } from "./inspect.js";
 import { labDesk } from "./lab/desk.js";
 import { followLog } from "./log.js";
-import type { PageApi } from "./server.js";
+import type { PageApi } from "./api.js";
 import { type DnsLookup, type PageState, shows } from "./state.js";
 import { Notice } from "./views/notice.js";
 import { Page } from "./views/page.js";

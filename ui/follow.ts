@@ -1,6 +1,6 @@
 /** Follows the cluster, and connects again after it was stopped. */
 import { type FilmChange, Film, type FilmStart } from "./film/film.js";
-import { PageRefusal, type PageApi } from "./server.js";
+import { PageRefusal, type PageApi } from "./api.js";
 
 export interface FilmListener {
   /** Called with a new film after each connection. */

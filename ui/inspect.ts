@@ -1,7 +1,7 @@
 /** Loads the details of an object from the server. */
 import { pathOf, whyPath } from "./paths.js";
 import { type Explained, summarizeReasons } from "./picture/reasons.js";
-import { PageRefusal, type PageApi } from "./server.js";
+import { PageRefusal, type PageApi } from "./api.js";
 import type { Details, PodContainer } from "./state.js";
 import type { Words } from "./words/index.js";
 

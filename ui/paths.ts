@@ -1,5 +1,5 @@
 /** The paths of objects in the API. Pure. */
-import { parseSummaryKey } from "./film/glimpse.js";
+import { parseSummaryKey } from "./film/summary.js";
 
 const CORE = ["Pod", "Node", "Service", "PersistentVolumeClaim", "PersistentVolume", "ReplicationController"];
 const PLACES: ReadonlyMap<string, string> = new Map([

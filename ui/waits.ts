@@ -5,7 +5,7 @@ import { whyPath } from "./paths.js";
 import type { WaitReasons } from "./film/told.js";
 import { type Explained, type WaitReason, waitReason } from "./picture/reasons.js";
 import { groupsOf, waitingIn } from "./picture/workloads.js";
-import type { PageApi } from "./server.js";
+import type { PageApi } from "./api.js";
 import type { Words } from "./words/index.js";
 
 /** The most objects to ask about at a time, and the pause in between. */

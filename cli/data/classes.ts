@@ -1,6 +1,6 @@
 /** Finds imported claims that wait for a storage class which only another cluster has. */
 import type { Cluster, KubeObject } from "../../cluster/index.js";
-import { CLAIMS, STATEFUL_SETS, VOLUMES } from "../../controllers/runtime/api.js";
+import { CLAIMS, STATEFUL_SETS, VOLUMES } from "../../client/api.js";
 
 const CLASSES = { group: "storage.k8s.io", version: "v1", resource: "storageclasses" };
 const DEFAULT = "storageclass.kubernetes.io/is-default-class";

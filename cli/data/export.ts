@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { addTargetFlags, connect, kubeconfigOf, type TargetFlags } from "../api.js";
 import { print } from "../print.js";
-import { mustBeMockube } from "./mockubeonly.js";
+import { mustBeMockube } from "./mockube-only.js";
 import { describeExport } from "./told.js";
 
 interface ExportFlags extends TargetFlags {
@@ -28,7 +28,7 @@ Examples:
 async function exportCluster(folder: string, flags: ExportFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   await mustBeMockube(api, `mockube record ${folder}`);
-  const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/data/index.js");
+  const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/copies/import-export/index.js");
   const wire = wireTo(api.access);
   try {
     print(...describeExport(await exportTo(folder, wire, { all: flags.all })));

@@ -16,7 +16,7 @@ export const addDataFlags = (command: Command): Command =>
 
 export async function exportOnExit({ url, ca, token }: Cluster, { exportOnExit: folder }: DataFlags): Promise<void> {
   if (folder === undefined) return;
-  const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/data/index.js");
+  const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/copies/import-export/index.js");
   const wire = wireTo({ url, ca, token });
   try {
     tell(...describeExport(await exportTo(folder, wire)));

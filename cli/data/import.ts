@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { addTargetFlags, connect, kubeconfigOf, type TargetFlags } from "../api.js";
 import { CliError } from "../errors.js";
 import { print } from "../print.js";
-import { mustBeMockube } from "./mockubeonly.js";
+import { mustBeMockube } from "./mockube-only.js";
 import { formatCount } from "./told.js";
 
 interface ImportFlags extends TargetFlags {
@@ -29,7 +29,7 @@ Examples:
 async function importCluster(paths: readonly string[], flags: ImportFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   await mustBeMockube(api, `kubectl apply -R -f ${paths[0]}`);
-  const { importInto, readObjects, readPath, createJsonApiClient: wireTo } = await import("../../cluster/data/index.js");
+  const { importInto, readObjects, readPath, createJsonApiClient: wireTo } = await import("../../cluster/copies/import-export/index.js");
   const found = [];
   for (const path of paths) found.push(path === "-" ? await readObjects(await input(), "standard input") : await readPath(path));
   const wire = wireTo(api.access);

@@ -38,11 +38,11 @@ Examples:
 async function record(folder: string, flags: RecordFlags): Promise<void> {
   const given = flags.kubeconfig === undefined ? kubeconfigFiles(process.env.KUBECONFIG) : [flags.kubeconfig];
   const files = given.length > 0 ? given : [path.join(os.homedir(), ".kube/config")];
-  const { readKubeconfig } = await import("../../cluster/access.js");
+  const { readKubeconfig } = await import("../../client/kubeconfig/server-access.js");
   const access = await readKubeconfig(files, flags.context).catch((error: Error) => {
     throw about(`${files.join(", ")} cannot be read as a kubeconfig`, error);
   });
-  const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/data/index.js");
+  const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/copies/import-export/index.js");
   const wire = wireTo(access);
   try {
     const done = await exportTo(folder, wire, { all: flags.all, secrets: flags.secrets === true, namespaces: flags.namespace });

@@ -1,4 +1,4 @@
-import type { ExportResult } from "../../cluster/data/index.js";
+import type { ExportResult } from "../../cluster/copies/import-export/index.js";
 
 export const formatCount = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
 

@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import type { DnsQueryResult } from "../../cluster/control/dnsquery.js";
+import type { DnsQueryResult } from "../../cluster/control/dns-query.js";
 import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "../api.js";
 import { dim, print, printJson } from "../print.js";
 

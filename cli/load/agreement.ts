@@ -1,6 +1,6 @@
 import { canAsk, mustSayYes } from "../agree.js";
 import type { ClusterApi } from "../api.js";
-import { isMockube } from "../data/mockubeonly.js";
+import { isMockube } from "../data/mockube-only.js";
 import { CliError } from "../errors.js";
 
 /** Asks before a cluster is written to that is not mockube's, because KUBECONFIG may name one in production. */

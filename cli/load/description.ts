@@ -1,9 +1,9 @@
 /** Reads the file that says what `mockube load` does. */
 import path from "node:path";
-import { readYamlFile } from "../../cluster/data/documents.js";
-import { toPortable } from "../../cluster/data/portable.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { parseDuration } from "../../kinds/time.js";
+import { readYamlFile } from "../../cluster/copies/import-export/documents.js";
+import { toPortable } from "../../cluster/copies/import-export/portable.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { parseDuration } from "../../api/kinds/time.js";
 import { about } from "../errors.js";
 import type { LoadRamp, LoadRate } from "./rate.js";
 import { compileTemplate, type Filler } from "./template.js";

@@ -65,10 +65,10 @@ const REFRESH_MS = 250;
 
 /** Returns how many requests have failed. */
 async function run(api: ClusterApi, { clean = false, json }: LoadRunFlags, open: (target: LoadTarget) => Promise<LoadSource>): Promise<number> {
-  const { createTransport: remoteServer } = await import("../../cluster/remote.js");
+  const { createTransport: remoteServer } = await import("../../client/remote/transport.js");
   const { formatSummary, LoadReport } = await import("./report.js");
   const { play } = await import("./player.js");
-  const { watchPods } = await import("./podwatch.js");
+  const { watchPods } = await import("./pod-watch.js");
   const { removeOwned } = await import("./owned.js");
   const server = remoteServer(api.access);
   const stop = new AbortController();

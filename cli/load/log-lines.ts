@@ -2,8 +2,8 @@
 import { createReadStream } from "node:fs";
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
-import { describeReadError } from "../../cluster/text-file.js";
-import { assertText, compressionOf, encodingOf } from "../../kinds/text.js";
+import { describeReadError } from "../../cluster/options/text-file.js";
+import { assertText, compressionOf, encodingOf } from "../../api/kinds/text.js";
 
 /** In characters. Writes are much shorter, but an event can contain the whole response to a list request. */
 export const MAX_LINE_LENGTH = 32_000_000;

@@ -1,6 +1,6 @@
 /** Finds and deletes what `mockube load` has made, and nothing else. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { collectionPath, type ResourceDescription } from "../../cluster/data/resources.js";
+import { collectionPath, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
 import type { ClusterApi } from "../api.js";
 import { CliError } from "../errors.js";
 import { LOAD_LABEL } from "./description.js";

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import type { RestTransport } from "../../cluster/remote.js";
+import type { RestTransport } from "../../client/remote/transport.js";
 import type { LoadReport } from "./report.js";
 import type { LoadRequest } from "./request.js";
 

@@ -1,7 +1,7 @@
 /** Makes requests of the writes in an audit log. */
-import type { Event as AuditEvent } from "../../kinds/schema/api/audit.v1.js";
-import { jsonText } from "../../apimachinery/exact.js";
-import { isBuiltIn } from "../../cluster/data/groups.js";
+import type { Event as AuditEvent } from "../../api/kinds/schema/api/audit.v1.js";
+import { jsonText } from "../../api/machinery/exact.js";
+import { isBuiltIn } from "../../cluster/copies/import-export/groups.js";
 import { parseJson } from "../../server/codec/json.js";
 import { CliError } from "../errors.js";
 import { MAX_LINE_LENGTH, readLines } from "./log-lines.js";

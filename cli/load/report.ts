@@ -1,7 +1,7 @@
 /** Adds up the answers of a run, and shows them. */
 import { dim } from "../print.js";
 import { Latencies } from "./latencies.js";
-import type { PodTimes } from "./podtimes.js";
+import type { PodTimes } from "./pod-times.js";
 
 interface AnswerCounts {
   readonly verb: string;

@@ -1,7 +1,7 @@
 /** Makes a request to the API of each step of a plan. Pure. */
-import { jsonText } from "../../apimachinery/exact.js";
-import { isBuiltIn } from "../../cluster/data/groups.js";
-import { collectionPath, type ResourceDescription } from "../../cluster/data/resources.js";
+import { jsonText } from "../../api/machinery/exact.js";
+import { isBuiltIn } from "../../cluster/copies/import-export/groups.js";
+import { collectionPath, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
 import type { LoadStep } from "./plan.js";
 
 export interface LoadRequest {

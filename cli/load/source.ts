@@ -1,5 +1,5 @@
 /** Where the requests of a run come from, and what they need in the cluster. */
-import { discoverResources, type ResourceDescription } from "../../cluster/data/resources.js";
+import { discoverResources, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
 import { type ClusterApi, requireSuccess } from "../api.js";
 import { CliError } from "../errors.js";
 import type { LoadDescription } from "./description.js";

@@ -2,8 +2,8 @@
 import path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { NodePool } from "../../cluster/index.js";
-import { IMAGE_MODES, PACES } from "../../cluster/options.js";
-import type { Taint } from "../../kinds/schema/api/core.v1.js";
+import { IMAGE_MODES, PACES } from "../../cluster/options/index.js";
+import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 import { DEFAULT_STATE, number, SHORTEST_STOP_MS } from "../flags.js";
 import { giveBackWhenIdle } from "../idle.js";
 import { addImageFlag, type ImageFlags, programsOf } from "../images.js";
@@ -80,7 +80,7 @@ Examples:
 
 async function poolsOf({ count = 3, nodePools, namePrefix }: NodesFlags): Promise<readonly NodePool[]> {
   if (nodePools === undefined) return [{ name: namePrefix, count }];
-  const { readNodePools } = await import("../../cluster/nodepools.js");
+  const { readNodePools } = await import("../../cluster/options/node-pools.js");
   return readNodePools(nodePools);
 }
 
@@ -93,7 +93,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
   await mustAgreeWith(target, flags.yes === true);
   const progress = await spinner();
   // loaded here, so that --help does not wait for it
-  const { joinCluster } = await import("../../cluster/nodes/index.js");
+  const { joinCluster } = await import("../../cluster/remote-nodes/index.js");
   const joined = await joinCluster({
     access: target.access,
     pools,

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "commander";
-import type { Taint } from "../../kinds/schema/api/core.v1.js";
+import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
-import type { Node } from "../../controllers/runtime/api.js";
+import type { Node } from "../../client/api.js";
 import { canAsk, mustSayYes } from "../agree.js";
 import { type ClusterApi, connect, kubeconfigFiles, requireSuccess } from "../api.js";
 import { CliError } from "../errors.js";
@@ -29,7 +29,7 @@ export async function connectTo(kubeconfig: string | undefined, context: string 
 
 /** Asks before a cluster is written to that has nodes on which real pods run. */
 export async function mustAgreeWith({ access, nodes }: NodesTarget, hasAgreed: boolean, hasTerminal = canAsk()): Promise<void> {
-  const { isReal } = await import("../../cluster/nodes/simulated.js");
+  const { isReal } = await import("../../cluster/remote-nodes/simulated.js");
   const real = nodes.filter(isReal).map(({ metadata }) => metadata.name);
   if (hasAgreed || real.length === 0) return;
   const few = real.length > 3 ? `${real.slice(0, 3).join(", ")} and ${real.length - 3} more` : real.join(", ");
@@ -40,7 +40,7 @@ export async function mustAgreeWith({ access, nodes }: NodesTarget, hasAgreed: b
 
 /** Deletes the Node objects. The cluster's controllers do the rest. Returns how many there were. */
 export async function removeNodes({ ask, nodes }: NodesTarget): Promise<number> {
-  const [{ isSimulated }, { forEachConcurrently: forAll }] = await Promise.all([import("../../cluster/nodes/simulated.js"), import("../../controllers/runtime/atonce.js")]);
+  const [{ isSimulated }, { forEachConcurrently: forAll }] = await Promise.all([import("../../cluster/remote-nodes/simulated.js"), import("../../client/concurrently.js")]);
   const ours = nodes.filter(isSimulated);
   await forAll(ours, async ({ metadata }) => {
     const { code, body } = await ask("DELETE", `${NODES}/${metadata.name}`);

@@ -2,8 +2,8 @@
 import { type IncomingMessage, request } from "node:http";
 import type { Socket } from "node:net";
 import { text } from "node:stream/consumers";
-import type { ServerAccess } from "../../cluster/access.js";
-import { createTransport } from "../../cluster/remote.js";
+import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
+import { createTransport } from "../../client/remote/transport.js";
 import { requireSuccess } from "../api.js";
 import { CliError } from "../errors.js";
 

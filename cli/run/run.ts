@@ -1,6 +1,6 @@
 /** `mockube run`: does what the cluster says about the container, until the process has ended. */
 import type { Socket } from "node:net";
-import { createLimiter } from "../../client/turns.js";
+import { createLimiter } from "../../client/limiter.js";
 import { exchangeMessages, type FromProcess, type RunContainer, splice, type ToProcess } from "../../cluster/run/messages.js";
 import { connect, requireSuccess } from "../api.js";
 import { CliError } from "../errors.js";

@@ -4,8 +4,8 @@ import { existsSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import path from "node:path";
 import type { RunContainer, RunFile, WantedPort } from "../../cluster/run/messages.js";
-import { removeFolder, temporaryFolder } from "../../cluster/temporary/index.js";
-import { createShutdownStack, type ShutdownStack } from "../../cluster/undo.js";
+import { removeFolder, temporaryFolder } from "../../cluster/state/temporary/index.js";
+import { createShutdownStack, type ShutdownStack } from "../../cluster/shutdown-stack.js";
 import { TOKEN_MOUNT } from "../../kubelet/ports.js";
 import { CliError } from "../errors.js";
 import { findTools } from "../namespaces/tools.js";
@@ -13,7 +13,7 @@ import { warn } from "../print.js";
 import type { RunFlags } from "./index.js";
 import { openMounts, wordsToJoin } from "./mounts.js";
 import { argumentsOf, isWithin, kubeconfigFor, variablesOf, withRoot } from "./plan.js";
-import { type ClusterSide, connectToMachine, openPodNetwork, type PodNetwork } from "./podnetwork.js";
+import { type ClusterSide, connectToMachine, openPodNetwork, type PodNetwork } from "./pod-network.js";
 import { linkVolumes, type PlacedVolume, placeVolumes, volumeFolder, writeVolume } from "./volumes.js";
 
 export interface RunSettings {

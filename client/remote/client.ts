@@ -1,10 +1,10 @@
 /** The interface `Client` over HTTP. */
-import { sameJson } from "../../kinds/gofmt.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { sameJson } from "../../api/kinds/go-fmt.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { isConflict } from "../../server/errors.js";
 import type { Client, ClientDeleteOptions, ClientListOptions, ResourceClient, ResourceRef, WriteOptions } from "../client.js";
 import { validateResourceName, resourcePath } from "../paths.js";
-import { createLimiter, type Limiter } from "../turns.js";
+import { createLimiter, type Limiter } from "../limiter.js";
 import type { ApiConnection, Sleep } from "./connection.js";
 import { listAll } from "./list.js";
 import { createRequestSender, type RestClientOptions, realSleep, type SendRequest } from "./requests.js";

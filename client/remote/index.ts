@@ -2,7 +2,7 @@
  * `Client` and `Informers` (client/client.ts) for an API server elsewhere: kube-apiserver or mockube's, over HTTPS. Components that know only these interfaces
  * work there as they do in a cluster of this process:
  *
- *     const server = remoteServer(await readKubeconfig(file)); // cluster/remote.ts, cluster/access.ts
+ *     const server = remoteServer(await readKubeconfig(file)); // client/remote/transport.ts, client/kubeconfig/server-access.ts
  *     const informers = createRemoteInformers(server, {
  *       selections: [
  *         { ref: PODS, fieldSelector: "spec.nodeName!=", isLean: true },
@@ -25,4 +25,4 @@
 export { createRemoteClient, type RemoteClientOptions } from "./client.js";
 export type { ApiConnection } from "./connection.js";
 export { createRemoteInformers, type InformerSelection, type RemoteInformers, type RemoteInformersOptions } from "./informers.js";
-export { hasServerStatus, isRejectedByServer } from "./refusal.js";
+export { hasServerStatus, isRejectedByServer } from "./errors.js";

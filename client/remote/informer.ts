@@ -1,7 +1,7 @@
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { compareKeys } from "../../storage/keys.js";
 import type { InformerHandler } from "../client.js";
-import { IndexedInformer, type InformerChange } from "../indexed.js";
+import { IndexedInformer, type InformerChange } from "../indexed-informer.js";
 
 /** Whether a resourceVersion is later than another. Source: apimachinery pkg/util/resourceversion CompareResourceVersion. */
 export const isNewerResourceVersion = (version = "", than = ""): boolean => (version.length === than.length ? version > than : version.length > than.length);

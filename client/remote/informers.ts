@@ -1,8 +1,8 @@
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import type { ClientListOptions, Informer, Informers, ResourceRef } from "../client.js";
 import type { ObjectCache } from "./client.js";
 import type { ApiConnection } from "./connection.js";
-import { type InformerOptions, ReflectedInformer } from "./reflected.js";
+import { type InformerOptions, ReflectedInformer } from "./reflected-informer.js";
 import { createRequestSender, type RestClientOptions, realSleep } from "./requests.js";
 
 /** Which objects of a resource the informers hold. */

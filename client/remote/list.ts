@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { ApiError } from "../../server/errors.js";
 import type { ClientListOptions, ResourceRef } from "../client.js";
 import { resourcePath } from "../paths.js";

@@ -1,13 +1,13 @@
 /** Keeps an informer as the server has the objects. Source: client-go tools/cache/reflector.go. */
 import type { IncomingMessage } from "node:http";
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { ApiError, isForbidden, type Status } from "../../server/errors.js";
 import { resourcePath } from "../paths.js";
 import type { ApiConnection, Sleep } from "./connection.js";
 import { isServed } from "./discovery.js";
 import { isNewerResourceVersion, type RemoteInformer } from "./informer.js";
 import { isExpired, listAll, listQuery, type ListRequest } from "./list.js";
-import { hasServerStatus, errorFromResponse } from "./refusal.js";
+import { hasServerStatus, errorFromResponse } from "./errors.js";
 import { readJson, readResponse, type SendRequest } from "./requests.js";
 
 export interface ReflectorOptions {

@@ -1,12 +1,12 @@
 /** Sends requests, and tries again as client-go does. Sources: client-go rest/request.go, rest/with_retry.go. */
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
-import { jsonText } from "../../apimachinery/exact.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { jsonText } from "../../api/machinery/exact.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { parseJson } from "../../server/codec/json.js";
-import { createLimiter } from "../turns.js";
+import { createLimiter } from "../limiter.js";
 import type { ApiConnection, Sleep } from "./connection.js";
-import { type ReceivedResponse, type RequestSubject, errorFromResponse } from "./refusal.js";
+import { type ReceivedResponse, type RequestSubject, errorFromResponse } from "./errors.js";
 
 export interface RestRequest extends RequestSubject {
   /** With the query. */

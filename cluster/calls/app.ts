@@ -1,6 +1,6 @@
 import https from "node:https";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { AdminConnection } from "../kubeconfig/index.js";
+import type { AdminConnection } from "../../client/kubeconfig/index.js";
 
 /**
  * The cluster as a request handler for Node: `request(cluster.app).get("/api/v1/pods")` with supertest. A request without credentials is made as the

@@ -2,10 +2,10 @@
  * Whether an object is in the state that a test waits for. Pure. Sources: kubectl's polymorphichelpers rollout_status.go and cmd/wait; Helm's pkg/kube
  * ready.go.
  */
-import type { Kind } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
+import type { Kind } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { badRequest } from "../../server/errors.js";
-import { didYouMean } from "../../kinds/nearest.js";
+import { didYouMean } from "../../api/kinds/nearest.js";
 
 /** True if the object is in that state. Otherwise the reason, and whether it can never get there. */
 export type WaitVerdict = true | { readonly because: string; readonly never?: true };

@@ -1,11 +1,11 @@
-import { PODS, type Pod } from "../../controllers/runtime/api.js";
-import { labelSelectorAsSelector, selectorFromSet } from "../../kinds/labels.js";
-import type { Pod as CorePod } from "../../kinds/schema/api/core.v1.js";
+import { PODS, type Pod } from "../../client/api.js";
+import { labelSelectorAsSelector, selectorFromSet } from "../../api/kinds/labels.js";
+import type { Pod as CorePod } from "../../api/kinds/schema/api/core.v1.js";
 import { badRequest } from "../../server/errors.js";
-import { resolveContainer } from "../../server/streams/place.js";
+import { resolveContainer } from "../../server/streams/location.js";
 import type { ContainerReference } from "../../server/streams/pods.js";
-import { formatTarget, resolveTarget } from "./names.js";
-import type { CallContext } from "./parts.js";
+import { formatTarget, resolveTarget } from "./targets.js";
+import type { CallContext } from "./context.js";
 import type { ObjectLike } from "./types.js";
 
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";

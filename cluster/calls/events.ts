@@ -1,9 +1,9 @@
-import { EVENTS, type Event } from "../../controllers/runtime/api.js";
-import { cloneJson } from "../../apimachinery/exact.js";
-import { validateCallOptions } from "../rules.js";
-import { resolveTarget } from "./names.js";
+import { EVENTS, type Event } from "../../client/api.js";
+import { cloneJson } from "../../api/machinery/exact.js";
+import { validateCallOptions } from "../options/rules.js";
+import { resolveTarget } from "./targets.js";
 import { NAMESPACE_RULES } from "./options.js";
-import type { CallContext } from "./parts.js";
+import type { CallContext } from "./context.js";
 import type { ObjectForKind, NamespacedOptions, ObjectLike } from "./types.js";
 
 /** The Events about an object, or all of a namespace, the latest last: `events("pod/web-0")`. It also works for a deleted object. */

@@ -2,11 +2,11 @@ import { Readable } from "node:stream";
 import { badRequest } from "../../server/errors.js";
 import { isRunning } from "../../server/streams/containers.js";
 import { collectOutput } from "../../server/streams/output.js";
-import { validateCallOptions, type OptionRule } from "../rules.js";
-import { createDeferred } from "../signal.js";
+import { validateCallOptions, type OptionRule } from "../options/rules.js";
+import { createDeferred } from "../components/deferred.js";
 import { findContainer } from "./container.js";
 import { CONTAINER_RULE, NAMESPACE_RULES } from "./options.js";
-import type { CallContext } from "./parts.js";
+import type { CallContext } from "./context.js";
 import type { NamespacedOptions, ObjectLike } from "./types.js";
 
 export interface ExecOptions extends NamespacedOptions {

@@ -1,11 +1,11 @@
 /** The methods of a cluster for tests. Each has its own file. */
-import type { ControlPlane } from "../controlplane.js";
-import { isSkipping } from "../skipping/clock.js";
+import type { ControlPlane } from "../control-plane.js";
+import { isSkipping } from "../time/skipping/clock.js";
 import { type Apply, createApplyCall } from "./apply.js";
 import { type Events, createEventsCall } from "./events.js";
 import { type Exec, createExecCall } from "./exec.js";
 import { type LogsCall, createLogsCall } from "./logs.js";
-import type { CallContext } from "./parts.js";
+import type { CallContext } from "./context.js";
 import { type Get, createGetCall, type ListCall, createListCall } from "./read.js";
 import { type Wait, createWaitCall } from "./wait.js";
 
@@ -49,5 +49,5 @@ export type { LogOptions } from "./logs.js";
 export type { ListOptions } from "./read.js";
 export type { AnyObject, NamespacedOptions, Stored } from "./types.js";
 export type { WaitOptions } from "./wait.js";
-export { WaitError } from "./waiterror.js";
-export type { KindsByName } from "./words.js";
+export { WaitError } from "./wait-error.js";
+export type { KindsByName } from "./kinds-by-name.js";

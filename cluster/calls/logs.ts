@@ -1,10 +1,10 @@
 import { badRequest } from "../../server/errors.js";
 import { validateContainerLogStatus } from "../../server/streams/containers.js";
 import type { LogStream } from "../../server/streams/pods.js";
-import { validateCallOptions, type OptionRule } from "../rules.js";
+import { validateCallOptions, type OptionRule } from "../options/rules.js";
 import { findContainer } from "./container.js";
 import { CONTAINER_RULE, LINE_COUNT_RULE, NAMESPACE_RULES, BOOLEAN_RULE } from "./options.js";
-import type { CallContext } from "./parts.js";
+import type { CallContext } from "./context.js";
 import type { NamespacedOptions, ObjectLike } from "./types.js";
 
 export interface LogOptions extends NamespacedOptions {

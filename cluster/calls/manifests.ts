@@ -1,9 +1,9 @@
 /** Reads what `apply` is given: text, files, folders or objects. */
 import { fileURLToPath } from "node:url";
-import { jsonText } from "../../apimachinery/exact.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { jsonText } from "../../api/machinery/exact.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { badRequest } from "../../server/errors.js";
-import { type ManifestObject, readObjects, readPath } from "../data/read.js";
+import { type ManifestObject, readObjects, readPath } from "../copies/import-export/read.js";
 
 /**
  * Whether a string is the text of manifests, and not a path. An object in YAML has more than one line, and one in JSON begins with a brace. So the result does

@@ -1,5 +1,5 @@
 /** The options that the methods accept. */
-import { flag, isObject, isNonEmptyString, type OptionRule, text } from "../rules.js";
+import { flag, isObject, isNonEmptyString, type OptionRule, text } from "../options/rules.js";
 import type { NamespacedOptions } from "./types.js";
 
 export const NAMESPACE_RULES: Readonly<Record<keyof NamespacedOptions, OptionRule>> = { namespace: { ...text, expected: "the name of a namespace" } };

@@ -1,11 +1,11 @@
 import { ApiError, isNotFound } from "../../client/index.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { apiVersionOf, type Kind } from "../../kinds/kind.js";
-import { cloneJson } from "../../apimachinery/exact.js";
-import { validateCallOptions, type OptionRule } from "../rules.js";
-import { resolveKind, resolveTarget } from "./names.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import { cloneJson } from "../../api/machinery/exact.js";
+import { validateCallOptions, type OptionRule } from "../options/rules.js";
+import { resolveKind, resolveTarget } from "./targets.js";
 import { NAMESPACE_RULES, SELECTOR_RULE, BOOLEAN_RULE } from "./options.js";
-import type { CallContext } from "./parts.js";
+import type { CallContext } from "./context.js";
 import { notFoundHint } from "./reasons.js";
 import type { AnyObject, ObjectForName, ObjectForKind, NamespacedOptions, ObjectLike } from "./types.js";
 

@@ -1,10 +1,10 @@
 /** Explains why an object is not in the state that a test waits for. */
 import { isNotFound } from "../../client/index.js";
-import { oneLine } from "../../kinds/text.js";
-import type { Explanation, Reason } from "../why.js";
+import { oneLine } from "../../api/kinds/text.js";
+import type { Explanation, Reason } from "./why.js";
 import { createLogsCall } from "./logs.js";
-import { formatTarget, type ObjectTarget } from "./names.js";
-import type { CallContext } from "./parts.js";
+import { formatTarget, type ObjectTarget } from "./targets.js";
+import type { CallContext } from "./context.js";
 
 /** Names the namespaces that have an object of this name, or similar objects in the same namespace. */
 export function notFoundHint({ informers }: CallContext, target: ObjectTarget): string {

@@ -1,6 +1,6 @@
 /** The types of objects and of their names. */
-import type { ObjectMeta } from "../../kinds/object.js";
-import type { KindsByName } from "./words.js";
+import type { ObjectMeta } from "../../api/kinds/object.js";
+import type { KindsByName } from "./kinds-by-name.js";
 
 /** The metadata that every object in a cluster has. */
 interface StoredMeta extends ObjectMeta {

@@ -1,8 +1,8 @@
 /** Explains a claim without a StorageClass. Many test authors meet this with their first StatefulSet, because an EKS cluster has no default StorageClass. */
-import { isDefaultClass } from "../../kinds/storage/storageclass/index.js";
-import type { Reason } from "../why.js";
-import type { ObjectTarget } from "./names.js";
-import type { CallContext } from "./parts.js";
+import { isDefaultClass } from "../../api/kinds/storage/storageclass/index.js";
+import type { Reason } from "./why.js";
+import type { ObjectTarget } from "./targets.js";
+import type { CallContext } from "./context.js";
 
 function* blockingClaims(reasons: readonly Reason[]): Iterable<Reason["about"]> {
   for (const { about, below } of reasons) {

@@ -1,15 +1,15 @@
-import type { ManualClock } from "../../controllers/runtime/clock.js";
-import { cloneJson } from "../../apimachinery/exact.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { validateCallOptions } from "../rules.js";
+import type { ManualClock } from "../../client/clock/clock.js";
+import { cloneJson } from "../../api/machinery/exact.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { validateCallOptions } from "../options/rules.js";
 import { createWaitCheck, type WaitVerdict, type WaitCondition } from "./conditions.js";
-import { type ObjectTarget, resolveTarget } from "./names.js";
+import { type ObjectTarget, resolveTarget } from "./targets.js";
 import { TIMEOUT_RULE, NAMESPACE_RULES } from "./options.js";
-import type { CallContext } from "./parts.js";
+import type { CallContext } from "./context.js";
 import { describeFailure } from "./reasons.js";
 import { explainMissingClass } from "./volumes.js";
 import type { AnyObject, ObjectForName, NamespacedOptions, ObjectLike } from "./types.js";
-import { WaitError } from "./waiterror.js";
+import { WaitError } from "./wait-error.js";
 
 // Saved when the module is loaded, because a test may replace the timers.
 const { setTimeout: realSetTimeout, clearTimeout: realClearTimeout } = globalThis;

@@ -1,8 +1,8 @@
 import { badRequest } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import type { ControlPlane } from "../controlplane.js";
-import { isSkipping } from "../skipping/clock.js";
-import type { ManualTime } from "../time.js";
+import type { ControlPlane } from "../control-plane.js";
+import { isSkipping } from "../time/skipping/clock.js";
+import type { ManualTime } from "../time/settle.js";
 import { parseDurationMs, durationParameter } from "./parameters.js";
 
 /** Reads and moves the cluster's clock. */

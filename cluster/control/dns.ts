@@ -2,9 +2,9 @@ import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { badRequest } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import type { ControlPlane } from "../controlplane.js";
+import type { ControlPlane } from "../control-plane.js";
 import { toLocalHost } from "./address.js";
-import { dnsQuery } from "./dnsquery.js";
+import { dnsQuery } from "./dns-query.js";
 
 /** The ports and settings of DNS. */
 export function dnsRoutes(plane: Pick<ControlPlane, "client" | "common" | "dns" | "wake">): ControlRoutes {

@@ -2,7 +2,7 @@ import type { ControlRoutes } from "../../server/http/control.js";
 import { requiredParameter } from "../../server/http/control.js";
 import { notFound } from "../../server/errors.js";
 import { FAULT_OPTION_TYPES } from "../../server/faults/options.js";
-import type { ClusterFaults, FaultOptions } from "../faults.js";
+import type { ClusterFaults, FaultOptions } from "../faults/index.js";
 
 const BOOLEANS: Readonly<Record<string, boolean>> = { true: true, false: false };
 

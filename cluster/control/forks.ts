@@ -1,14 +1,14 @@
 /** Forks for clients over HTTP and gRPC, which may be killed before they end their forks. */
 import { badRequest, customError, notFound } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import type { ControlPlane } from "../controlplane.js";
-import { createFork } from "../fork/index.js";
-import { clusterStoppedError } from "../fork/offspring.js";
-import { renderKubeconfig } from "../kubeconfig/index.js";
+import type { ControlPlane } from "../control-plane.js";
+import { createFork } from "../copies/fork/index.js";
+import { clusterStoppedError } from "../copies/fork/child-forks.js";
+import { renderKubeconfig } from "../../client/kubeconfig/index.js";
 import { formatHostPort } from "./address.js";
-import { createShutdownStack } from "../undo.js";
-import { FORK_PATH_PREFIX, type ForkHandle } from "./forkpaths.js";
-import { createIdleLease, type IdleLease } from "./lease.js";
+import { createShutdownStack } from "../shutdown-stack.js";
+import { FORK_PATH_PREFIX, type ForkHandle } from "./fork-paths.js";
+import { createIdleLease, type IdleLease } from "./idle-lease.js";
 import { durationParameter } from "./parameters.js";
 
 /** What the client that makes a fork gets. */

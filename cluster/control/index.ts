@@ -1,10 +1,10 @@
 /** The control API: what clients in any language can ask of a cluster beyond the Kubernetes API. Each subject has a file. */
 import type { ControlRoutes } from "../../server/http/control.js";
 import { createClusterMethods } from "../calls/index.js";
-import type { ControlPlane } from "../controlplane.js";
+import type { ControlPlane } from "../control-plane.js";
 import { runRoutes } from "../run/index.js";
-import { trackCalls } from "../skipping/heard.js";
-import { createSnapshots } from "../snapshots/index.js";
+import { trackCalls } from "../time/skipping/track-calls.js";
+import { createSnapshots } from "../copies/snapshots/index.js";
 import { clockRoutes } from "./clock.js";
 import { dnsRoutes } from "./dns.js";
 import { faultRoutes } from "./faults.js";

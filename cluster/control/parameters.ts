@@ -1,5 +1,5 @@
 /** Reads the parameters of a request. */
-import { parseDuration, TimeError } from "../../kinds/time.js";
+import { parseDuration, TimeError } from "../../api/kinds/time.js";
 import { badRequest } from "../../server/errors.js";
 
 /** Reads a duration in Go's format as whole milliseconds. Throws 400 if it is invalid or negative. */

@@ -1,10 +1,10 @@
 import { Readable } from "node:stream";
-import type { KindCatalogue } from "../../kinds/catalogue.js";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { type AuditBroadcaster, type AuditPolicy, createAuditSink, FORMATS } from "../../server/audit/index.js";
 import { badRequest } from "../../server/errors.js";
 import { type RequestSelection, SELECTION } from "../../server/faults/selection.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import { type RecordedRequests, createRequestFilter } from "../recorded.js";
+import { type RecordedRequests, createRequestFilter } from "../faults/request-recorder.js";
 
 /** The most that a client may leave unread. */
 const MAX_UNREAD_BYTES = 64 * 1024 * 1024;

@@ -1,5 +1,5 @@
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import type { Snapshots } from "../snapshots/index.js";
+import type { Snapshots } from "../copies/snapshots/index.js";
 
 /** Makes snapshots and restores them. */
 export const snapshotRoutes = (snapshots: Snapshots): ControlRoutes => ({

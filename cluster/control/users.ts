@@ -1,6 +1,6 @@
 import { badRequest } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import type { UserCredential, UserOptions } from "../users.js";
+import type { UserCredential, UserOptions } from "../identity/users.js";
 import { durationParameter } from "./parameters.js";
 
 export const userRoutes = (make: (options: UserOptions) => UserCredential): ControlRoutes => ({

@@ -1,7 +1,7 @@
 import { customError } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { Wait } from "../calls/wait.js";
-import { WaitError } from "../calls/waiterror.js";
+import { WaitError } from "../calls/wait-error.js";
 import { durationParameter } from "./parameters.js";
 
 const GONE = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success" } as const;

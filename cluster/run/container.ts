@@ -1,8 +1,8 @@
 /** Describes a container for the process that stands for it. Pure. */
-import type { Pod } from "../../controllers/runtime/api.js";
-import type { Container } from "../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
+import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { portOf } from "../../kubelet/ports.js";
-import type { ContainerConfig, Mount, VolumeFile } from "../../programs/container.js";
+import type { ContainerConfig, Mount, VolumeFile } from "../../containers/container.js";
 import type { RunContainer, RunFile, RunMount } from "./messages.js";
 
 export const toRunFiles = (files: readonly VolumeFile[]): RunFile[] =>

@@ -1,14 +1,14 @@
 /** The routes of `mockube run`, by which a process of the user stands for a container of a workload. The cluster never connects to the user's machine. */
 import { isNotFound } from "../../client/index.js";
-import { quote } from "../../apimachinery/field.js";
-import { type WithObjectMeta, PODS, type Pod, SERVICES } from "../../controllers/runtime/api.js";
-import { matchesLabelSelector } from "../../kinds/labels.js";
-import type { DeploymentSpec } from "../../kinds/schema/api/apps.v1.js";
-import type { Service } from "../../kinds/schema/api/core.v1.js";
+import { quote } from "../../api/machinery/field.js";
+import { type WithObjectMeta, PODS, type Pod, SERVICES } from "../../client/api.js";
+import { matchesLabelSelector } from "../../api/kinds/labels.js";
+import type { DeploymentSpec } from "../../api/kinds/schema/api/apps.v1.js";
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter, ConnectionHijack } from "../../server/http/control.js";
 import type { ClusterMethods } from "../calls/index.js";
-import type { ControlPlane } from "../controlplane.js";
+import type { ControlPlane } from "../control-plane.js";
 import { splice } from "./messages.js";
 import { watchClusterPorts } from "./ports.js";
 import { RunSession } from "./session.js";

@@ -1,8 +1,8 @@
 /** The ports of all Services and their endpoints. A process with its pod's network can connect only to ports on which `mockube run` listens. */
 import type { Informers, ResourceRef } from "../../client/index.js";
-import { type WithObjectMeta, ENDPOINT_SLICES, type KubeObject, SERVICES } from "../../controllers/runtime/api.js";
-import type { Service } from "../../kinds/schema/api/core.v1.js";
-import type { EndpointSlice } from "../../kinds/schema/api/discovery.v1.js";
+import { type WithObjectMeta, ENDPOINT_SLICES, type KubeObject, SERVICES } from "../../client/api.js";
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
+import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 
 export interface ClusterPorts {
   /** In rising order. It is the same array until the ports change. */

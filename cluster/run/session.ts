@@ -4,10 +4,10 @@
  * So does the first pod of a new template: its probes must not be answered by the process of the old one, or a broken rollout would succeed.
  */
 import type { Duplex } from "node:stream";
-import type { Pod } from "../../controllers/runtime/api.js";
-import type { Container } from "../../kinds/schema/api/core.v1.js";
-import type { ContainerConfig, StandIn } from "../../programs/container.js";
-import type { NetworkStack, Process } from "../../programs/program.js";
+import type { Pod } from "../../client/api.js";
+import type { Container } from "../../api/kinds/schema/api/core.v1.js";
+import type { ContainerConfig, StandIn } from "../../containers/container.js";
+import type { NetworkStack, Process } from "../../containers/program.js";
 import { toRunContainer, toRunFiles } from "./container.js";
 import { exchangeMessages, type FromProcess, type RunContainer, splice, type ToProcess } from "./messages.js";
 

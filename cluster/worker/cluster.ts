@@ -1,18 +1,18 @@
 /** A cluster in a worker thread, with the part of `Cluster` that works from outside the thread. */
 import { fileURLToPath } from "node:url";
-import { jsonText } from "../../apimachinery/exact.js";
+import { jsonText } from "../../api/machinery/exact.js";
 import type { AuditEvent } from "../../server/audit/index.js";
 import type { RequestSelection } from "../../server/faults/selection.js";
 import { createRequestHandler } from "../calls/app.js";
 import type { NamespacedOptions } from "../calls/types.js";
 import { type Cluster, type User, createUserHandle } from "../cluster.js";
-import type { Fault, FaultOptions, NodeFault } from "../faults.js";
-import { clusterStoppedError } from "../fork/offspring.js";
-import type { Snapshot } from "../fork/snapshot.js";
-import { kubeconfigFileGetter } from "../kubeconfig/index.js";
-import type { RecordedRequests } from "../recorded.js";
-import { assertNoOptions } from "../rules.js";
-import type { ManualTime } from "../time.js";
+import type { Fault, FaultOptions, NodeFault } from "../faults/index.js";
+import { clusterStoppedError } from "../copies/fork/child-forks.js";
+import type { Snapshot } from "../copies/fork/snapshot.js";
+import { kubeconfigFileGetter } from "../../client/kubeconfig/index.js";
+import type { RecordedRequests } from "../faults/request-recorder.js";
+import { assertNoOptions } from "../options/rules.js";
+import type { ManualTime } from "../time/settle.js";
 import type { ClusterDescription } from "./host.js";
 import type { WorkerThread } from "./thread.js";
 

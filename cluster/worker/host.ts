@@ -1,10 +1,10 @@
 /** Runs clusters in the worker thread, and performs the operations that the main thread asks for. */
 import type { Cluster } from "../cluster.js";
-import type { Fault } from "../faults.js";
-import type { Snapshot } from "../fork/snapshot.js";
-import type { ClusterOptions } from "../options.js";
+import type { Fault } from "../faults/index.js";
+import type { Snapshot } from "../copies/fork/snapshot.js";
+import type { ClusterOptions } from "../options/index.js";
 import { startCluster } from "../start.js";
-import type { UserOptions } from "../users.js";
+import type { UserOptions } from "../identity/users.js";
 import { ANSWERED, type ThreadReply, type CallbackRequest, ENDED, serializeError, isCallbackHandle, type CallbackResult, type ThreadCall, type ThreadPorts } from "./messages.js";
 
 /** The properties of a cluster that never change. */

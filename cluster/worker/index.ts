@@ -1,7 +1,7 @@
 import path from "node:path";
-import { validateOptionsStrictly } from "../checkedoptions.js";
-import { kubeconfigDestinations, forgetKubeconfig, writeKubeconfig } from "../kubeconfig/index.js";
-import type { ClusterOptions, DnsSettings } from "../options.js";
+import { validateOptionsStrictly } from "../options/validate.js";
+import { kubeconfigDestinations, forgetKubeconfig, writeKubeconfig } from "../../client/kubeconfig/index.js";
+import type { ClusterOptions, DnsSettings } from "../options/index.js";
 import { createThreadClusterProxy, type ThreadCluster } from "./cluster.js";
 import type { ClusterDescription } from "./host.js";
 import { WorkerThread } from "./thread.js";

@@ -4,7 +4,7 @@
  */
 import type { MessagePort } from "node:worker_threads";
 import { ApiError } from "../../client/index.js";
-import { WaitError } from "../calls/waiterror.js";
+import { WaitError } from "../calls/wait-error.js";
 
 /** What the worker thread gets at its start. */
 export interface ThreadPorts {

@@ -1,7 +1,7 @@
 /** A worker thread with clusters, as the main thread sees it. */
 import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
-import { removeFolder, temporaryFolder } from "../temporary/index.js";
+import { removeFolder, temporaryFolder } from "../state/temporary/index.js";
 import {
   ANSWERED,
   type ThreadReply,

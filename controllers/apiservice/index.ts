@@ -1,12 +1,12 @@
-import type { KubeObject } from "../../kinds/object.js";
-import type { APIServiceSpec } from "../../kinds/schema/api/apiregistration.v1.js";
-import type { EndpointSlice } from "../../kinds/schema/api/discovery.v1.js";
-import { exponentialBackoff } from "../runtime/backoff.js";
-import { isNotFound, ignoreErrors } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
+import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
+import { exponentialBackoff } from "../../client/workqueue/backoff.js";
+import { isNotFound, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { type APIServiceBackend, planAvailability, problem } from "./plan.js";
-import { API_SERVICES, ENDPOINT_SLICES, SERVICES } from "../runtime/api.js";
+import { API_SERVICES, ENDPOINT_SLICES, SERVICES } from "../../client/api.js";
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 

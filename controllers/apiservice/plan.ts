@@ -1,7 +1,7 @@
-import { localCondition } from "../../kinds/apiregistration/apiservice/index.js";
-import type { KubeObject } from "../../kinds/object.js";
-import type { EndpointSlice } from "../../kinds/schema/api/discovery.v1.js";
-import { formatTime } from "../../kinds/time.js";
+import { localCondition } from "../../api/kinds/apiregistration/apiservice/index.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
+import { formatTime } from "../../api/kinds/time.js";
 
 interface APIServiceCondition {
   readonly type: string;

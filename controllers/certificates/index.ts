@@ -1,10 +1,10 @@
 import type { ResourceRef } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { formatTime } from "../../kinds/time.js";
-import { isConflict, isNotFound, ignoreErrors } from "../runtime/errors.js";
-import { explainKind } from "../runtime/journal.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { formatTime } from "../../api/kinds/time.js";
+import { isConflict, isNotFound, ignoreErrors } from "../../client/errors.js";
+import { explainKind } from "../../client/component/journal.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { isOverdue, planApproval, planSigning } from "./plan.js";
 import { aboutRequest } from "./words.js";
 

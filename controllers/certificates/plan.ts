@@ -1,9 +1,9 @@
 import { X509Certificate } from "node:crypto";
-import { validateKubeletClientCSR, validateKubeletServingCSR } from "../../kinds/certificates/kubelet.js";
-import { pemBlocks } from "../../kinds/certificates/pem.js";
-import { parseCertificateRequest } from "../../kinds/certificates/request.js";
-import type { KubeObject } from "../../kinds/object.js";
-import type { CertificateSigningRequestCondition } from "../../kinds/schema/api/certificates.v1.js";
+import { validateKubeletClientCSR, validateKubeletServingCSR } from "../../api/kinds/certificates/kubelet.js";
+import { pemBlocks } from "../../api/kinds/certificates/pem.js";
+import { parseCertificateRequest } from "../../api/kinds/certificates/request.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { CertificateSigningRequestCondition } from "../../api/kinds/schema/api/certificates.v1.js";
 
 const KUBELET_CLIENT = "kubernetes.io/kube-apiserver-client-kubelet";
 const KUBELET_SERVING = "kubernetes.io/kubelet-serving";

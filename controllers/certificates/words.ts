@@ -1,7 +1,7 @@
 /** What a certificate request waits for, as statements. Pure. */
-import type { KubeObject } from "../../kinds/object.js";
-import type { DecisionStatement } from "../runtime/journal.js";
-import { verbatim, say } from "../runtime/phrase.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { DecisionStatement } from "../../client/component/journal.js";
+import { verbatim, say } from "../../client/component/phrase.js";
 
 interface CertificateCondition {
   readonly type: string;

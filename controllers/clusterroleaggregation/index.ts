@@ -1,6 +1,6 @@
 import type { ResourceRef } from "../../client/client.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { planAggregation } from "./plan.js";
 
 const CLUSTER_ROLES: ResourceRef = { group: "rbac.authorization.k8s.io", version: "v1", resource: "clusterroles" };

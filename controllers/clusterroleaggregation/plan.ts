@@ -1,7 +1,7 @@
-import type { KubeObject } from "../../kinds/object.js";
-import { aggregatedRules } from "../../kinds/rbac/aggregate.js";
-import type { PolicyRule } from "../../kinds/schema/api/rbac.v1.js";
-import { semanticEqual } from "../../kinds/validation/equality.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { aggregatedRules } from "../../api/kinds/rbac/aggregate.js";
+import type { PolicyRule } from "../../api/kinds/schema/api/rbac.v1.js";
+import { semanticEqual } from "../../api/kinds/validation/equality.js";
 
 /** A role whose rules no longer match its parts, with the right rules. */
 interface Correction {

@@ -1,10 +1,10 @@
-import { ScheduleError } from "../../kinds/batch/cronjob/schedule.js";
-import { CRON_JOBS, type CronJob, JOBS, type Job, keyOf, withGvk } from "../runtime/api.js";
-import { controllerClient } from "../runtime/context.js";
-import { resolveControllerRef } from "../runtime/dependents.js";
-import { explainKind } from "../runtime/journal.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller } from "../runtime/types.js";
+import { ScheduleError } from "../../api/kinds/batch/cronjob/schedule.js";
+import { CRON_JOBS, type CronJob, JOBS, type Job, keyOf, withGvk } from "../../client/api.js";
+import { controllerClient } from "../../client/component/context.js";
+import { resolveControllerRef } from "../runtime/enqueue-owners.js";
+import { explainKind } from "../../client/component/journal.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller } from "../../client/component/types.js";
 import { CRON_JOB, untilNext } from "./plan.js";
 import { createReconcile } from "./reconcile.js";
 import { scheduleOf } from "./schedule.js";

@@ -1,12 +1,12 @@
 /** When a CronJob starts its next Job, and what that Job is. Pure. Source: pkg/controller/cronjob syncCronJob, utils.go. Times in milliseconds. */
-import type { Schedule } from "../../kinds/batch/cronjob/schedule.js";
-import type { TimeZone } from "../../apimachinery/timezone.js";
-import { milliseconds } from "../../apimachinery/int64.js";
-import type { CronJobStatus } from "../../kinds/schema/api/batch.v1.js";
-import type { ObjectReference } from "../../kinds/schema/api/core.v1.js";
-import type { CronJob, Gvk, Job } from "../runtime/api.js";
-import { controllerRef } from "../runtime/podtemplate.js";
-import { parseTime } from "../runtime/time.js";
+import type { Schedule } from "../../api/kinds/batch/cronjob/schedule.js";
+import type { TimeZone } from "../../api/machinery/time-zone.js";
+import { milliseconds } from "../../api/machinery/int64.js";
+import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
+import type { ObjectReference } from "../../api/kinds/schema/api/core.v1.js";
+import type { CronJob, Gvk, Job } from "../../client/api.js";
+import { controllerRef } from "../../client/helpers/pod-template.js";
+import { parseTime } from "../../client/helpers/time.js";
 
 export const CRON_JOB: Gvk = { apiVersion: "batch/v1", kind: "CronJob" };
 const SCHEDULED_AT = "batch.kubernetes.io/cronjob-scheduled-timestamp";

@@ -1,15 +1,15 @@
 /** Reads, plans, acts: one CronJob at a time. Source: pkg/controller/cronjob/cronjob_controllerv2.go. */
 import type { Client, Informers } from "../../client/client.js";
-import { type Schedule, ScheduleError } from "../../kinds/batch/cronjob/schedule.js";
-import { ZoneError } from "../../apimachinery/timezone.js";
-import type { CronJobStatus } from "../../kinds/schema/api/batch.v1.js";
-import { CRON_JOBS, type CronJob, JOBS, type Job, splitKey, withGvk } from "../runtime/api.js";
-import { isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
+import { type Schedule, ScheduleError } from "../../api/kinds/batch/cronjob/schedule.js";
+import { ZoneError } from "../../api/machinery/time-zone.js";
+import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
+import { CRON_JOBS, type CronJob, JOBS, type Job, splitKey, withGvk } from "../../client/api.js";
+import { isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { controllerOf } from "../runtime/podtemplate.js";
-import { timestamp } from "../runtime/time.js";
-import type { Clock, Reconcile, ReconcileResult, EventRecorder } from "../runtime/types.js";
-import { createJobControl, type TellCronJobEvent } from "./jobcontrol.js";
+import { controllerOf } from "../../client/helpers/pod-template.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { Clock, Reconcile, ReconcileResult, EventRecorder } from "../../client/component/types.js";
+import { createJobControl, type TellCronJobEvent } from "./job-control.js";
 import { CRON_JOB, decide, findJobsOverLimit, referenceTo, UnschedulableError, untilNext } from "./plan.js";
 import { scheduleOf, zoneOf } from "./schedule.js";
 

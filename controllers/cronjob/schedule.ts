@@ -1,7 +1,7 @@
 /** The schedule of a CronJob, in its time zone. */
-import { parseSchedule, type Schedule } from "../../kinds/batch/cronjob/schedule.js";
-import { loadLocation, UTC, type TimeZone, ZoneError } from "../../apimachinery/timezone.js";
-import type { CronJob } from "../runtime/api.js";
+import { parseSchedule, type Schedule } from "../../api/kinds/batch/cronjob/schedule.js";
+import { loadLocation, UTC, type TimeZone, ZoneError } from "../../api/machinery/time-zone.js";
+import type { CronJob } from "../../client/api.js";
 
 /** The time zone of a CronJob's schedule; one in the schedule itself takes precedence. Throws ZoneError. */
 export const zoneOf = (cronJob: CronJob): TimeZone => (cronJob.spec.timeZone === undefined ? UTC : loadLocation(cronJob.spec.timeZone));

@@ -1,7 +1,7 @@
 /** What a CronJob waits for, as statements. Pure. */
-import type { CronJob } from "../runtime/api.js";
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { verbatim, say } from "../runtime/phrase.js";
+import type { CronJob } from "../../client/api.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { verbatim, say } from "../../client/component/phrase.js";
 
 /** `next` is when (milliseconds) its next Job starts; undefined when it never does; an error when its schedule cannot be read. */
 export function aboutCronJob({ metadata, spec, status }: CronJob, next: number | undefined | Error): DecisionStatement[] {

@@ -1,10 +1,10 @@
 import type { Client, ResourceRef } from "../../client/client.js";
-import { markDeletionFinished, markDeletionInProgress, hasObjects } from "../../kinds/apiextensions/definition/deletion.js";
-import type { KubeObject } from "../../kinds/object.js";
-import type { CustomResourceDefinitionSpec } from "../../kinds/schema/api/apiextensions.v1.js";
-import { aggregate, isConflict, isNotFound, errorMessage } from "../runtime/errors.js";
-import type { DecisionNotes } from "../runtime/journal.js";
-import type { ControllerContext, ReconcileResult } from "../runtime/types.js";
+import { markDeletionFinished, markDeletionInProgress, hasObjects } from "../../api/kinds/apiextensions/definition/deletion.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { CustomResourceDefinitionSpec } from "../../api/kinds/schema/api/apiextensions.v1.js";
+import { aggregate, isConflict, isNotFound, errorMessage } from "../../client/errors.js";
+import type { DecisionNotes } from "../../client/component/journal.js";
+import type { ControllerContext, ReconcileResult } from "../../client/component/types.js";
 import { explainTerminatingDefinition } from "./words.js";
 
 /** How often a definition that waits for its objects is checked, in case an event was missed. Source: crd_finalizer.go. */

@@ -1,11 +1,11 @@
 import type { ResourceRef } from "../../client/client.js";
-import { conditionOf } from "../../kinds/apiextensions/definition/conditions.js";
-import { awaitsCleanup } from "../../kinds/apiextensions/definition/deletion.js";
-import { planStatus } from "../../kinds/apiextensions/definition/status.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { isNotFound } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller, ControllerContext, ReconcileResult, RunningController } from "../runtime/types.js";
+import { conditionOf } from "../../api/kinds/apiextensions/definition/conditions.js";
+import { awaitsCleanup } from "../../api/kinds/apiextensions/definition/deletion.js";
+import { planStatus } from "../../api/kinds/apiextensions/definition/status.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { isNotFound } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller, ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
 import { createCleanup } from "./cleanup.js";
 import { explainUnservedDefinition } from "./words.js";
 

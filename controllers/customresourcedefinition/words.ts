@@ -1,9 +1,9 @@
 /** What a definition waits for, as statements. Pure. */
-import { conditionOf } from "../../kinds/apiextensions/definition/conditions.js";
-import type { KubeObject } from "../../kinds/object.js";
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { verbatim, say } from "../runtime/phrase.js";
-import { MAX_NAMES_SHOWN, explainBlockedDeletion } from "../runtime/waiting.js";
+import { conditionOf } from "../../api/kinds/apiextensions/definition/conditions.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { verbatim, say } from "../../client/component/phrase.js";
+import { MAX_NAMES_SHOWN, explainBlockedDeletion } from "../runtime/explanations.js";
 
 const aboutOf = ({ metadata }: KubeObject): NamedObject => ({ kind: "CustomResourceDefinition", name: metadata.name ?? "" });
 

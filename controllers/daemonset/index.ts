@@ -1,11 +1,11 @@
 import { CHANGES_ONLY } from "../../client/client.js";
-import { semanticEqual } from "../../kinds/validation/equality.js";
-import { CONTROLLER_REVISIONS, type ControllerRevision, DAEMON_SETS, type DaemonSet, keyOf, NODES, type Node, PODS, type Pod } from "../runtime/api.js";
-import { enqueueOwnersHandler } from "../runtime/dependents.js";
-import { controllerOf } from "../runtime/podtemplate.js";
-import { createWorkQueue, sizeBy, stoppable } from "../runtime/queue.js";
-import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
-import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
+import { semanticEqual } from "../../api/kinds/validation/equality.js";
+import { CONTROLLER_REVISIONS, type ControllerRevision, DAEMON_SETS, type DaemonSet, keyOf, NODES, type Node, PODS, type Pod } from "../../client/api.js";
+import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
+import { controllerOf } from "../../client/helpers/pod-template.js";
+import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { shouldRun } from "./nodes.js";
 import { createReconcile } from "./reconcile.js";
 

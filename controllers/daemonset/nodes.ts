@@ -1,9 +1,9 @@
 /** Which nodes get a DaemonSet's pod, and what that pod is. Pure. Source: pkg/controller/daemon/util/daemonset_util.go, NodeShouldRunDaemonPod. */
-import { parseInt64 } from "../../apimachinery/int64.js";
-import type { PodSpec, Toleration } from "../../kinds/schema/api/core.v1.js";
-import type { DaemonSet, Node, Pod } from "../runtime/api.js";
-import { fitsNodeAffinity, untoleratedTaint } from "../runtime/nodes.js";
-import { podFromTemplate } from "../runtime/podtemplate.js";
+import { parseInt64 } from "../../api/machinery/int64.js";
+import type { PodSpec, Toleration } from "../../api/kinds/schema/api/core.v1.js";
+import type { DaemonSet, Node, Pod } from "../../client/api.js";
+import { fitsNodeAffinity, untoleratedTaint } from "../../client/helpers/nodes.js";
+import { podFromTemplate } from "../../client/helpers/pod-template.js";
 
 export const DAEMON_SET = { apiVersion: "apps/v1", kind: "DaemonSet" } as const;
 /** On pods and revisions: the hash of their template. */

@@ -1,8 +1,8 @@
 /** Which pods of a DaemonSet are made and deleted next. Pure. Source: pkg/controller/daemon podsShouldBeOnNode, rollingUpdate. */
-import type { DaemonSet, Node, Pod } from "../runtime/api.js";
-import { scaledValueFromIntOrPercent } from "../runtime/intorpercent.js";
-import { isPodAvailable, isPodReady, isTerminating } from "../runtime/podutil.js";
-import { parseTime } from "../runtime/time.js";
+import type { DaemonSet, Node, Pod } from "../../client/api.js";
+import { scaledValueFromIntOrPercent } from "../runtime/int-or-percent.js";
+import { isPodAvailable, isPodReady, isTerminating } from "../../client/helpers/pod-util.js";
+import { parseTime } from "../../client/helpers/time.js";
 import { isUpdated, REVISION_HASH, shouldRun } from "./nodes.js";
 
 export interface DaemonSetState {

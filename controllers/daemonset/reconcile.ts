@@ -1,4 +1,4 @@
-import { labelSelectorAsSelector } from "../../kinds/labels.js";
+import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import {
   CONTROLLER_REVISIONS,
@@ -11,13 +11,13 @@ import {
   type Pod,
   splitKey,
   withGvk,
-} from "../runtime/api.js";
-import { aggregate, isNotFound, ignoreErrors } from "../runtime/errors.js";
+} from "../../client/api.js";
+import { aggregate, isNotFound, ignoreErrors } from "../../client/errors.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { createPodControl } from "../runtime/podcontrol.js";
-import { isPodTerminal, isTerminating, nextAvailabilityCheck } from "../runtime/podutil.js";
-import { slowStartBatch } from "../runtime/slowstart.js";
-import type { Reconcile, ReconcileResult } from "../runtime/types.js";
+import { createPodControl } from "../runtime/pod-control.js";
+import { isPodTerminal, isTerminating, nextAvailabilityCheck } from "../../client/helpers/pod-util.js";
+import { slowStartBatch } from "../runtime/slow-start.js";
+import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { Failures } from "./failures.js";
 import { DAEMON_SET, podFor, targetNode } from "./nodes.js";
@@ -25,7 +25,7 @@ import { type DaemonSetPlan, rollingUpdate, type DaemonSetUpkeep, planDaemonSetU
 import { DaemonRevisions } from "./revisions.js";
 import { calculateStatus } from "./status.js";
 import { statementsOf } from "./words.js";
-import type { ReconcilerDeps } from "../runtime/reconcilerdeps.js";
+import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 
 /** Most pods made, and most deleted, in one sync. */
 const BURST = 250;

@@ -1,14 +1,14 @@
 /** The revisions of a DaemonSet's template, as ControllerRevisions. Source: pkg/controller/daemon/update.go constructHistory, snapshot, cleanupHistory. */
 import type { Informer, ResourceClient } from "../../client/client.js";
-import type { Int64 } from "../../apimachinery/int64.js";
-import { labelSelectorAsSelector } from "../../kinds/labels.js";
+import type { Int64 } from "../../api/machinery/int64.js";
+import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import { nextRevision, sortRevisions } from "../history/history.js";
 import { dataText, patchText, templatePatch } from "../history/patch.js";
 import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
-import type { ControllerRevision, DaemonSet, Pod } from "../runtime/api.js";
-import { isAlreadyExists } from "../runtime/errors.js";
+import type { ControllerRevision, DaemonSet, Pod } from "../../client/api.js";
+import { isAlreadyExists } from "../../client/errors.js";
 import { computeHash } from "../runtime/hash.js";
-import { controllerRef } from "../runtime/podtemplate.js";
+import { controllerRef } from "../../client/helpers/pod-template.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { DAEMON_SET, REVISION_HASH } from "./nodes.js";
 

@@ -1,6 +1,6 @@
 /** What a DaemonSet reports. Source: pkg/controller/daemon updateDaemonSetStatus. */
-import type { DaemonSetStatus } from "../../kinds/schema/api/apps.v1.js";
-import { isPodAvailable, isPodReady } from "../runtime/podutil.js";
+import type { DaemonSetStatus } from "../../api/kinds/schema/api/apps.v1.js";
+import { isPodAvailable, isPodReady } from "../../client/helpers/pod-util.js";
 import { isUpdated, shouldRun } from "./nodes.js";
 import { byPlaceAndAge, type DaemonSetState } from "./plan.js";
 

@@ -1,10 +1,10 @@
 /** What a DaemonSet waits for, as statements. Pure. */
-import type { DaemonSet, Pod } from "../runtime/api.js";
-import { errorMessage } from "../runtime/errors.js";
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { verbatim, say } from "../runtime/phrase.js";
-import { isPodAvailable } from "../runtime/podutil.js";
-import { explainUnavailablePods, adviceForRejectedWrite } from "../runtime/waiting.js";
+import type { DaemonSet, Pod } from "../../client/api.js";
+import { errorMessage } from "../../client/errors.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { verbatim, say } from "../../client/component/phrase.js";
+import { isPodAvailable } from "../../client/helpers/pod-util.js";
+import { explainUnavailablePods, adviceForRejectedWrite } from "../runtime/explanations.js";
 
 /** `set` has its latest status, `pods` are its own that have not ended, `failure` is the error from making or deleting pods. */
 export function statementsOf({ metadata, spec, status }: DaemonSet, pods: readonly Pod[], failure: unknown, now: number): DecisionStatement[] {

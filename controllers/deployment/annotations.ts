@@ -1,6 +1,6 @@
 /** What a Deployment writes on its ReplicaSets. Source: pkg/controller/deployment/util/deployment_util.go. */
-import { compareInt64, type Int64, parseInt64, successor } from "../../apimachinery/int64.js";
-import type { Deployment, KubeObject, ReplicaSet } from "../runtime/api.js";
+import { compareInt64, type Int64, parseInt64, successor } from "../../api/machinery/int64.js";
+import type { Deployment, KubeObject, ReplicaSet } from "../../client/api.js";
 
 export const REVISION = "deployment.kubernetes.io/revision";
 export const REVISION_HISTORY = "deployment.kubernetes.io/revision-history";

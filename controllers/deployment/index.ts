@@ -1,8 +1,8 @@
-import { DEPLOYMENTS, type Deployment, keyOf, PODS, type Pod, REPLICA_SETS, type ReplicaSet } from "../runtime/api.js";
-import { resolveControllerRef, enqueueOwnersHandler } from "../runtime/dependents.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
-import type { Controller } from "../runtime/types.js";
+import { DEPLOYMENTS, type Deployment, keyOf, PODS, type Pod, REPLICA_SETS, type ReplicaSet } from "../../client/api.js";
+import { resolveControllerRef, enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
+import type { Controller } from "../../client/component/types.js";
 import { createReconcile } from "./reconcile.js";
 
 const NAME = "deployment-controller";

@@ -1,7 +1,7 @@
 /** How many pods a rollout may have, and how they are divided among the sets. Source: pkg/controller/deployment/util/deployment_util.go. */
-import type { Deployment, ReplicaSet } from "../runtime/api.js";
-import { scaledValueFromIntOrPercent } from "../runtime/intorpercent.js";
-import { parseTime } from "../runtime/time.js";
+import type { Deployment, ReplicaSet } from "../../client/api.js";
+import { scaledValueFromIntOrPercent } from "../runtime/int-or-percent.js";
+import { parseTime } from "../../client/helpers/time.js";
 import { DESIRED_REPLICAS, MAX_REPLICAS, nonNegative } from "./annotations.js";
 
 export const desiredReplicas = (d: Deployment): number => d.spec.replicas ?? 1;

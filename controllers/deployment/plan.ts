@@ -1,8 +1,8 @@
 /**
  * What a Deployment does with its ReplicaSets next. Pure: sets in, sizes out. Sources: pkg/controller/deployment rolling.go, recreate.go, sync.go.
  */
-import { compareInt64 } from "../../apimachinery/int64.js";
-import type { Deployment, PodTemplateSpec, ReplicaSet } from "../runtime/api.js";
+import { compareInt64 } from "../../api/machinery/int64.js";
+import type { Deployment, PodTemplateSpec, ReplicaSet } from "../../client/api.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { DESIRED_REPLICAS, nonNegative, revisionOf } from "./annotations.js";
 import {

@@ -1,15 +1,15 @@
 /** Reads, plans, acts: one Deployment at a time. Source: pkg/controller/deployment/deployment_controller.go syncDeployment. */
 import type { Informer, ResourceClient } from "../../client/client.js";
-import { type Int64, parseInt64 } from "../../apimachinery/int64.js";
-import { labelSelectorAsSelector } from "../../kinds/labels.js";
-import type { DeploymentCondition, DeploymentStatus } from "../../kinds/schema/api/apps.v1.js";
+import { type Int64, parseInt64 } from "../../api/machinery/int64.js";
+import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
+import type { DeploymentCondition, DeploymentStatus } from "../../api/kinds/schema/api/apps.v1.js";
 import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
-import { DEPLOYMENTS, type Deployment, PODS, type Pod, REPLICA_SETS, type ReplicaSet, splitKey, withGvk } from "../runtime/api.js";
-import { isAlreadyExists, isNamespaceTerminating, isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
-import type { DecisionStatement } from "../runtime/journal.js";
-import { controllerOf } from "../runtime/podtemplate.js";
-import { isPodTerminal } from "../runtime/podutil.js";
-import type { Reconcile, ReconcileResult } from "../runtime/types.js";
+import { DEPLOYMENTS, type Deployment, PODS, type Pod, REPLICA_SETS, type ReplicaSet, splitKey, withGvk } from "../../client/api.js";
+import { isAlreadyExists, isNamespaceTerminating, isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
+import type { DecisionStatement } from "../../client/component/journal.js";
+import { controllerOf } from "../../client/helpers/pod-template.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { annotationsAfterRollback, lastRevision, REVISION, ROLLBACK_TO, revisionOf } from "./annotations.js";
 import { desiredReplicas, sizeOf } from "./numbers.js";
@@ -42,7 +42,7 @@ import {
   withCondition,
 } from "./status.js";
 import { failed, statementsOf } from "./words.js";
-import type { ReconcilerDeps } from "../runtime/reconcilerdeps.js";
+import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 
 interface DeploymentContext extends ReconcilerDeps {
   readonly deployments: ResourceClient<Deployment>;

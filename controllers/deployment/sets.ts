@@ -1,10 +1,10 @@
 /** What a Deployment does to its ReplicaSets, with upstream's Events. Source: pkg/controller/deployment/sync.go. */
 import type { ResourceClient } from "../../client/client.js";
-import type { Deployment, ReplicaSet } from "../runtime/api.js";
-import { withGvk } from "../runtime/api.js";
+import type { Deployment, ReplicaSet } from "../../client/api.js";
+import { withGvk } from "../../client/api.js";
 import { computeHash } from "../runtime/hash.js";
-import { controllerRef } from "../runtime/podtemplate.js";
-import type { EventRecorder } from "../runtime/types.js";
+import { controllerRef } from "../../client/helpers/pod-template.js";
+import type { EventRecorder } from "../../client/component/types.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { newSetAnnotations, nextRevision, withReplicas } from "./annotations.js";
 import { desiredReplicas, maxSurge, newSetSize, sizeOf, totalSize } from "./numbers.js";

@@ -1,8 +1,8 @@
 /** What a Deployment reports. Sources: pkg/controller/deployment sync.go, progress.go, util/deployment_util.go. Times in milliseconds since the epoch. */
-import type { DeploymentCondition, DeploymentStatus } from "../../kinds/schema/api/apps.v1.js";
-import type { Deployment, ReplicaSet } from "../runtime/api.js";
+import type { DeploymentCondition, DeploymentStatus } from "../../api/kinds/schema/api/apps.v1.js";
+import type { Deployment, ReplicaSet } from "../../client/api.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { parseTime, timestamp } from "../runtime/time.js";
+import { parseTime, timestamp } from "../../client/helpers/time.js";
 import { desiredReplicas, maxUnavailable, totalAvailable, totalSize } from "./numbers.js";
 
 const MAX_INT32 = 0x7fffffff;

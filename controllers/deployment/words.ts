@@ -1,8 +1,8 @@
 /** The progress of a rollout, and what it waits for, as statements. Pure. */
-import type { Deployment, ReplicaSet } from "../runtime/api.js";
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { type Phrase, verbatim, say } from "../runtime/phrase.js";
-import { adviceForRejectedWrite } from "../runtime/waiting.js";
+import type { Deployment, ReplicaSet } from "../../client/api.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
+import { adviceForRejectedWrite } from "../runtime/explanations.js";
 import { desiredReplicas, isRollingUpdate, maxSurge, maxUnavailable, sizeOf, totalAvailable } from "./numbers.js";
 import { allOf, type Sets } from "./plan.js";
 import { findCondition, isComplete } from "./status.js";

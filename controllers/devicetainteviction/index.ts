@@ -1,9 +1,9 @@
-import { keyOf, PODS, type Pod, splitKey } from "../runtime/api.js";
-import { controllerClient } from "../runtime/context.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import { RESOURCE_CLAIMS, RESOURCE_SLICES, type ResourceClaim, type ResourceSlice } from "../runtime/resourceclaims.js";
-import { timestamp } from "../runtime/time.js";
-import type { Controller } from "../runtime/types.js";
+import { keyOf, PODS, type Pod, splitKey } from "../../client/api.js";
+import { controllerClient } from "../../client/component/context.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { RESOURCE_CLAIMS, RESOURCE_SLICES, type ResourceClaim, type ResourceSlice } from "../../client/helpers/resource-claims.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { Controller } from "../../client/component/types.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
 import { claimDeadline, isEvicting, type PoolLookup, podDeadline } from "./plan.js";
 

@@ -1,9 +1,9 @@
 /** When a pod has to go because of taints on its devices. Pure. Source: pkg/controller/devicetainteviction/device_taint_eviction.go. */
-import type { Device, DeviceRequestAllocationResult, DeviceToleration } from "../../kinds/schema/api/resource.v1.js";
-import type { Pod } from "../runtime/api.js";
-import { tolerates } from "../runtime/nodes.js";
-import { isClaimForPod, type ResourceClaim, type ResourceSlice, resolvePodClaim } from "../runtime/resourceclaims.js";
-import { parseTime } from "../runtime/time.js";
+import type { Device, DeviceRequestAllocationResult, DeviceToleration } from "../../api/kinds/schema/api/resource.v1.js";
+import type { Pod } from "../../client/api.js";
+import { tolerates } from "../../client/helpers/nodes.js";
+import { isClaimForPod, type ResourceClaim, type ResourceSlice, resolvePodClaim } from "../../client/helpers/resource-claims.js";
+import { parseTime } from "../../client/helpers/time.js";
 
 /** The slices of a pool. */
 export type PoolLookup = (driver: string, pool: string) => readonly ResourceSlice[];

@@ -1,9 +1,9 @@
 /** What a disruption budget reports about its pods. Pure. Source: pkg/controller/disruption trySync. Times in milliseconds. */
-import { disruptionNews, withDisruptionCondition } from "../../kinds/policy/poddisruptionbudget/condition.js";
-import type { PodDisruptionBudgetStatus } from "../../kinds/schema/api/policy.v1.js";
-import type { Pod, PodDisruptionBudget } from "../runtime/api.js";
-import { isPodReady, isPodTerminal, podCondition } from "../runtime/podutil.js";
-import { parseTime, timestamp } from "../runtime/time.js";
+import { disruptionNews, withDisruptionCondition } from "../../api/kinds/policy/poddisruptionbudget/condition.js";
+import type { PodDisruptionBudgetStatus } from "../../api/kinds/schema/api/policy.v1.js";
+import type { Pod, PodDisruptionBudget } from "../../client/api.js";
+import { isPodReady, isPodTerminal, podCondition } from "../../client/helpers/pod-util.js";
+import { parseTime, timestamp } from "../../client/helpers/time.js";
 
 /** After an approved eviction a pod has this long to be deleted; then it counts again. */
 const DELETION_TIMEOUT = 120_000;

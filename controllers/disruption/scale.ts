@@ -1,11 +1,11 @@
 /** How many pods the controllers of a budget's pods want. Source: pkg/controller/disruption getExpectedScale and its finders. */
 import type { Client } from "../../client/client.js";
-import { groupOf } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { DEPLOYMENTS, type OwnerReference, type Pod, REPLICA_SETS } from "../runtime/api.js";
-import { isNotFound } from "../runtime/errors.js";
-import { controllerOf } from "../runtime/podtemplate.js";
-import type { ServedResources } from "../runtime/served.js";
+import { groupOf } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { DEPLOYMENTS, type OwnerReference, type Pod, REPLICA_SETS } from "../../client/api.js";
+import { isNotFound } from "../../client/errors.js";
+import { controllerOf } from "../../client/helpers/pod-template.js";
+import type { ServedResources } from "../runtime/served-resources.js";
 
 interface ExpectedScale {
   readonly total: number;

@@ -1,7 +1,7 @@
 /** Why a budget allows no eviction, as statements. Pure: all facts are in its status. */
-import type { PodDisruptionBudget } from "../runtime/api.js";
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { verbatim, say } from "../runtime/phrase.js";
+import type { PodDisruptionBudget } from "../../client/api.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { verbatim, say } from "../../client/component/phrase.js";
 
 export function aboutBudget({ metadata, spec, status }: PodDisruptionBudget): DecisionStatement[] {
   if (!status || (status.disruptionsAllowed ?? 0) > 0 || metadata.deletionTimestamp) return [];

@@ -1,10 +1,10 @@
 import type { Informer } from "../../client/client.js";
-import { ENDPOINTS, keyOf, PODS, SERVICES, splitKey } from "../runtime/api.js";
-import { watchServicesAndPods } from "../runtime/endpoints/follow.js";
+import { ENDPOINTS, keyOf, PODS, SERVICES, splitKey } from "../../client/api.js";
+import { watchServicesAndPods } from "../runtime/endpoints/handlers.js";
 import { ENDPOINT_WEIGHT, ENDPOINTS_BATCH_PERIOD_MS, MIN_ENDPOINTS_TO_BATCH, hasManagedEndpoints, podsForService, TriggerTimeTracker } from "../runtime/endpoints/pods.js";
-import { isNamespaceTerminating, isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller } from "../runtime/types.js";
+import { isNamespaceTerminating, isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller } from "../../client/component/types.js";
 import { planEndpoints } from "./plan.js";
 
 const LEADER = "control-plane.alpha.kubernetes.io/leader";

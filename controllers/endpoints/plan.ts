@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import type { Subset, SubsetAddress, SubsetPort } from "../runtime/endpoints/hash.js";
 import {
   shouldPodBeInEndpoints,

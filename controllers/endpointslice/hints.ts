@@ -1,5 +1,5 @@
 /** Which hints the endpoints of a service get: by its annotation for topology, by its trafficDistribution, or none. Pure. Source: k8s.io/endpointslice. */
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { type AddressType, type Endpoint, type EndpointSlice, endpointsOf, type SliceChanges } from "./slices.js";
 import { type HintEvent, type HintState, hintsByTopology, type ZoneShares } from "./topology.js";
 

@@ -1,17 +1,17 @@
 import type { Informer } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { watchServicesAndPods } from "../runtime/endpoints/follow.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { watchServicesAndPods } from "../runtime/endpoints/handlers.js";
 import { ENDPOINT_WEIGHT, ENDPOINTS_BATCH_PERIOD_MS, MIN_ENDPOINTS_TO_BATCH, hasManagedEndpoints, podsForService, TriggerTimeTracker } from "../runtime/endpoints/pods.js";
-import { isNamespaceTerminating, isNotFound, ignoreErrors } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller } from "../runtime/types.js";
+import { isNamespaceTerminating, isNotFound, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller } from "../../client/component/types.js";
 import { hasHintsByTopology } from "./hints.js";
 import { CONTROLLER_NAME, planSlices } from "./plan.js";
 import { type EndpointSlice, MANAGED_BY, SERVICE_NAME, serviceOf, withTriggerTime } from "./slices.js";
 import { HintState } from "./topology.js";
 import { aboutService } from "./words.js";
 import { followZones } from "./zones.js";
-import { ENDPOINT_SLICES, keyOf, NODES, PODS, SERVICES, splitKey } from "../runtime/api.js";
+import { ENDPOINT_SLICES, keyOf, NODES, PODS, SERVICES, splitKey } from "../../client/api.js";
 
 export { endpointSliceMirroringController } from "./mirroring.js";
 

@@ -1,11 +1,11 @@
 import type { Informer } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { isNamespaceTerminating, isNotFound, ignoreErrors } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller } from "../runtime/types.js";
-import { MIRRORING_NAME, planMirror } from "./mirrorplan.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { isNamespaceTerminating, isNotFound, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller } from "../../client/component/types.js";
+import { MIRRORING_NAME, planMirror } from "./mirror-plan.js";
 import { type EndpointSlice, MANAGED_BY, serviceOf } from "./slices.js";
-import { ENDPOINTS, ENDPOINT_SLICES, keyOf, SERVICES, splitKey } from "../runtime/api.js";
+import { ENDPOINTS, ENDPOINT_SLICES, keyOf, SERVICES, splitKey } from "../../client/api.js";
 
 const INDEX = "endpointslicemirroring/service";
 

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import type { SlicePort } from "../runtime/endpoints/hash.js";
 import { shouldPodBeInEndpoints, findPort, endpointHostname, isReady, podIPs, type ServicePort } from "../runtime/endpoints/pods.js";
 import { withHints } from "./hints.js";

@@ -1,4 +1,4 @@
-import type { KubeObject, ObjectMeta } from "../../kinds/object.js";
+import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
 import { sortByHash, dumpSlicePort, type SlicePort } from "../runtime/endpoints/hash.js";
 import { HEADLESS_SERVICE_LABEL, isHeadless, LAST_CHANGE_TRIGGER_TIME } from "../runtime/endpoints/pods.js";
 

@@ -2,10 +2,10 @@
  * Divides the endpoints of a service among zones by the zones' processors, for `service.kubernetes.io/topology-mode: Auto`. Pure. Source: k8s.io/endpointslice
  * topologycache.
  */
-import { quantityMilliValue } from "../../apimachinery/quantity.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { isNodeReady } from "../runtime/nodes.js";
-import { ZONE } from "../../kinds/core/node/labels.js";
+import { quantityMilliValue } from "../../api/machinery/quantity.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { isNodeReady } from "../../client/helpers/nodes.js";
+import { ZONE } from "../../api/kinds/core/node/labels.js";
 import { type AddressType, type Endpoint, type EndpointSlice, endpointsOf } from "./slices.js";
 
 /** The part of all processors that each zone has; at least two zones. */

@@ -1,8 +1,8 @@
 /** Why a service has no endpoints, as statements. Pure. */
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { shouldPodBeInEndpoints, isReady } from "../runtime/endpoints/pods.js";
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { say } from "../runtime/phrase.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { say } from "../../client/component/phrase.js";
 
 /** Most pods that a statement names. */
 const FEW = 3;

@@ -1,6 +1,6 @@
 import type { Informer } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { isNodeReady } from "../runtime/nodes.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { isNodeReady } from "../../client/helpers/nodes.js";
 import { type ZoneShares, zoneOf, zoneShares } from "./topology.js";
 
 /** Knows how the processors are divided among zones. `changed` is called when nodes come, go, or change their zone or readiness. */

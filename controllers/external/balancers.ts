@@ -1,14 +1,14 @@
 import type { Informer } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { keyOf, NODES, SERVICES, splitKey } from "../runtime/api.js";
-import { exponentialBackoff } from "../runtime/backoff.js";
-import { controllerClient } from "../runtime/context.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { keyOf, NODES, SERVICES, splitKey } from "../../client/api.js";
+import { exponentialBackoff } from "../../client/workqueue/backoff.js";
+import { controllerClient } from "../../client/component/context.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
-import { isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller } from "../runtime/types.js";
+import { isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller } from "../../client/component/types.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { REGION } from "../../kinds/core/node/labels.js";
+import { REGION } from "../../api/kinds/core/node/labels.js";
 import { addressesOf, balancerAddresses, CLEANUP, concernsBalancer, hasCleanup, isBalanced, neededStep } from "./plan.js";
 import { refusedBalancer } from "./words.js";
 

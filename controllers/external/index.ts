@@ -1,10 +1,10 @@
-import type { Ingress } from "../../kinds/schema/api/networking.v1.js";
-import type { WithObjectMeta, KubeObject } from "../runtime/api.js";
+import type { Ingress } from "../../api/kinds/schema/api/networking.v1.js";
+import type { WithObjectMeta, KubeObject } from "../../client/api.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
-import type { Controller } from "../runtime/types.js";
+import type { Controller } from "../../client/component/types.js";
 import { hasBalancers } from "./plan.js";
 import { aboutIngress, aboutLoadBalancer } from "./words.js";
-import { SERVICES } from "../runtime/api.js";
+import { SERVICES } from "../../client/api.js";
 
 const INGRESSES = { group: "networking.k8s.io", version: "v1", resource: "ingresses" };
 

@@ -1,7 +1,7 @@
 /** What the load balancers of cloud providers look like. Pure. Source: cloud-provider controllers/service/controller.go, and the providers. */
-import type { KubeObject } from "../../kinds/object.js";
-import type { LoadBalancerIngress } from "../../kinds/schema/api/core.v1.js";
-import { semanticEqual } from "../../kinds/validation/equality.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { LoadBalancerIngress } from "../../api/kinds/schema/api/core.v1.js";
+import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 
 export const CLEANUP = "service.kubernetes.io/load-balancer-cleanup";

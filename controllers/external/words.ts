@@ -1,8 +1,8 @@
 /** What objects wait for that an external component provides in a real cluster, as statements. Pure. */
-import type { Ingress, IngressBackend } from "../../kinds/schema/api/networking.v1.js";
-import type { WithObjectMeta, KubeObject } from "../runtime/api.js";
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { type Phrase, verbatim, say } from "../runtime/phrase.js";
+import type { Ingress, IngressBackend } from "../../api/kinds/schema/api/networking.v1.js";
+import type { WithObjectMeta, KubeObject } from "../../client/api.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
 
 const STATE = say`has no external address`;
 

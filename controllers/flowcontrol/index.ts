@@ -1,9 +1,9 @@
 import type { ResourceClient, ResourceRef } from "../../client/client.js";
-import { danglingCondition } from "../../kinds/flowcontrol/dangling.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { isAlreadyExists, isConflict, isNotFound, ignoreErrors } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
+import { danglingCondition } from "../../api/kinds/flowcontrol/dangling.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { isAlreadyExists, isConflict, isNotFound, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { planUpkeep } from "./plan.js";
 
 const GROUP = "flowcontrol.apiserver.k8s.io";

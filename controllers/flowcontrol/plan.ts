@@ -1,6 +1,6 @@
-import { internalEqual } from "../../kinds/core/pod/internal.js";
-import { AUTOUPDATE, MANDATORY_LEVELS, MANDATORY_SCHEMAS, SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "../../kinds/flowcontrol/bootstrap.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { internalEqual } from "../../api/kinds/core/pod/internal.js";
+import { AUTOUPDATE, MANDATORY_LEVELS, MANDATORY_SCHEMAS, SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "../../api/kinds/flowcontrol/bootstrap.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 
 /** A write that restores one of the server's own objects. */
 type FlowControlWrite =

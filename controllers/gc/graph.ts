@@ -1,4 +1,4 @@
-import type { OwnerReference } from "../../kinds/object.js";
+import type { OwnerReference } from "../../api/kinds/object.js";
 
 /** An object's resource, with its key there. */
 export interface GraphKey {

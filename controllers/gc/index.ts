@@ -1,11 +1,11 @@
 import type { Informer, ResourceRef } from "../../client/client.js";
-import { groupOf } from "../../kinds/kind.js";
-import type { KubeObject, OwnerReference } from "../../kinds/object.js";
-import { isConflict, isNotFound, ignoreErrors } from "../runtime/errors.js";
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { createWorkQueue } from "../runtime/queue.js";
-import { type WatchedResource, groupResourceKey, type ServedResources, syncWatchedResources } from "../runtime/served.js";
-import type { Controller, ControllerContext, ReconcileResult, RunningController } from "../runtime/types.js";
+import { groupOf } from "../../api/kinds/kind.js";
+import type { KubeObject, OwnerReference } from "../../api/kinds/object.js";
+import { isConflict, isNotFound, ignoreErrors } from "../../client/errors.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
+import { type WatchedResource, groupResourceKey, type ServedResources, syncWatchedResources } from "../runtime/served-resources.js";
+import type { Controller, ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
 import { Graph, type GraphKey, parsePlace, placeKey } from "./graph.js";
 import {
   blocks,

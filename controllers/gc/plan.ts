@@ -1,4 +1,4 @@
-import type { KubeObject, OwnerReference } from "../../kinds/object.js";
+import type { KubeObject, OwnerReference } from "../../api/kinds/object.js";
 
 export const ORPHAN = "orphan";
 export const FOREGROUND = "foregroundDeletion";

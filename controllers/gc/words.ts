@@ -1,7 +1,7 @@
 /** Why a deleted object is still there, as statements. Pure. */
-import type { KubeObject } from "../../kinds/object.js";
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { say } from "../runtime/phrase.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { say } from "../../client/component/phrase.js";
 import { FOREGROUND, ORPHAN } from "./plan.js";
 
 /** Finalizers whose own controllers state what they wait for. */

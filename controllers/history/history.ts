@@ -1,14 +1,14 @@
 /** Revisions of a controller's template, as ControllerRevisions. Source: pkg/controller/history. */
 import type { Informer, ResourceClient } from "../../client/client.js";
-import { compareInt64, type Int64, successor } from "../../apimachinery/int64.js";
-import type { Selector } from "../../kinds/labels.js";
+import { compareInt64, type Int64, successor } from "../../api/machinery/int64.js";
+import type { Selector } from "../../api/kinds/labels.js";
 import { addControllerIndex, adoptionPatch, orphans, ownedBy } from "../runtime/adoption.js";
-import type { ControllerRevision, Gvk, KubeObject, PodTemplateSpec } from "../runtime/api.js";
-import { isAlreadyExists } from "../runtime/errors.js";
+import type { ControllerRevision, Gvk, KubeObject, PodTemplateSpec } from "../../client/api.js";
+import { isAlreadyExists } from "../../client/errors.js";
 import { fnv1 } from "../runtime/hash.js";
-import { safeEncode } from "../runtime/names.js";
-import { controllerOf, controllerRef } from "../runtime/podtemplate.js";
-import { parseTime } from "../runtime/time.js";
+import { safeEncode } from "../runtime/safe-encode.js";
+import { controllerOf, controllerRef } from "../../client/helpers/pod-template.js";
+import { parseTime } from "../../client/helpers/time.js";
 import { dataText, patchText, templatePatch } from "./patch.js";
 
 /** Label with the hash of a revision's data. */

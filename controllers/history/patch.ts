@@ -1,6 +1,6 @@
 /** What a ControllerRevision stores: a patch that restores a whole template. Source: getPatch in pkg/controller/statefulset and pkg/controller/daemon. */
-import { RawText } from "../../apimachinery/exact.js";
-import type { ControllerRevision, PodTemplateSpec } from "../runtime/api.js";
+import { RawText } from "../../api/machinery/exact.js";
+import type { ControllerRevision, PodTemplateSpec } from "../../client/api.js";
 import { canonicalJson } from "../runtime/hash.js";
 
 /** A value as Go writes it after it was read into a map: sorted keys, and every number a float. */

@@ -2,11 +2,11 @@
  * What metrics of type Pods, Object and External ask for. An adapter provides their values. Pure. Sources: pkg/controller/podautoscaler/horizontal.go
  * computeStatusFor…Metric, replica_calculator.go, metrics/client.go.
  */
-import { labelSelectorAsSelector } from "../../kinds/labels.js";
-import { formatQuantity, quantityMilliValue } from "../../apimachinery/quantity.js";
-import type { MetricSpec } from "../../kinds/schema/api/autoscaling.v2.js";
-import { errorMessage } from "../runtime/errors.js";
-import { formatLabelSelectorAsGo } from "../runtime/selectortext.js";
+import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
+import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
+import type { MetricSpec } from "../../api/kinds/schema/api/autoscaling.v2.js";
+import { errorMessage } from "../../client/errors.js";
+import { formatLabelSelectorAsGo } from "../runtime/format-selector.js";
 import { byAverage, byShare, byValue } from "./calculator.js";
 import type { MetricsContext, MetricFailure, MetricProposal } from "./metrics.js";
 import type { AutoscalerSample } from "./samples.js";

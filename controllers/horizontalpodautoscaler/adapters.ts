@@ -3,14 +3,14 @@
  * pkg/controller/podautoscaler/metrics/client.go.
  */
 import type { Client } from "../../client/client.js";
-import type { AggregatedQuestion } from "../../kinds/apiregistration/question.js";
-import { groupOf } from "../../kinds/kind.js";
-import { labelSelectorAsSelector } from "../../kinds/labels.js";
-import { quantityMilliValue } from "../../apimachinery/quantity.js";
-import type { CrossVersionObjectReference, MetricIdentifier, MetricSpec } from "../../kinds/schema/api/autoscaling.v2.js";
-import { API_SERVICES } from "../runtime/api.js";
-import { errorMessage } from "../runtime/errors.js";
-import type { ServedResources } from "../runtime/served.js";
+import type { AggregatedQuestion } from "../../api/kinds/apiregistration/question.js";
+import { groupOf } from "../../api/kinds/kind.js";
+import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
+import { quantityMilliValue } from "../../api/machinery/quantity.js";
+import type { CrossVersionObjectReference, MetricIdentifier, MetricSpec } from "../../api/kinds/schema/api/autoscaling.v2.js";
+import { API_SERVICES } from "../../client/api.js";
+import { errorMessage } from "../../client/errors.js";
+import type { ServedResources } from "../runtime/served-resources.js";
 import type { AdapterResponse, AdapterResponses, MetricReading } from "./adapted.js";
 
 const CUSTOM = "custom.metrics.k8s.io";

@@ -2,8 +2,8 @@
  * How many replicas a resource metric asks for. Missing and unready pods get the usage that makes the change smaller. Pure. Sources:
  * pkg/controller/podautoscaler/replica_calculator.go, metrics/utilization.go.
  */
-import type { Pod } from "../runtime/api.js";
-import { isPodReady, podCondition } from "../runtime/podutil.js";
+import type { Pod } from "../../client/api.js";
+import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
 import type { PodAmounts, AutoscalerSample, Samples } from "./samples.js";
 
 /** --horizontal-pod-autoscaler-cpu-initialization-period: for so long after its start, the cpu usage of an unready pod does not count. */

@@ -2,7 +2,7 @@
  * The recent recommendations and changes of an autoscaler, and the number of replicas that they allow now. Pure. Source:
  * pkg/controller/podautoscaler/horizontal.go normalizeDesiredReplicas, normalizeDesiredReplicasWithBehaviors.
  */
-import type { HorizontalPodAutoscalerBehavior, HPAScalingRules } from "../../kinds/schema/api/autoscaling.v2.js";
+import type { HorizontalPodAutoscalerBehavior, HPAScalingRules } from "../../api/kinds/schema/api/autoscaling.v2.js";
 
 interface ScaleRecord {
   readonly replicas: number;

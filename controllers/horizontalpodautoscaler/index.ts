@@ -1,9 +1,9 @@
-import { keyOf, type Pod, PODS, SERVICES } from "../runtime/api.js";
-import { controllerClient } from "../runtime/context.js";
-import { explainKind } from "../runtime/journal.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { ServedResources } from "../runtime/served.js";
-import type { Controller } from "../runtime/types.js";
+import { keyOf, type Pod, PODS, SERVICES } from "../../client/api.js";
+import { controllerClient } from "../../client/component/context.js";
+import { explainKind } from "../../client/component/journal.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { ServedResources } from "../runtime/served-resources.js";
+import type { Controller } from "../../client/component/types.js";
 import { type AskServer, createAdapters } from "./adapters.js";
 import type { Autoscaler } from "./plan.js";
 import { AUTOSCALERS, createReconcile, SYNC_MS } from "./reconcile.js";

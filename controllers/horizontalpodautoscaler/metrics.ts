@@ -2,11 +2,11 @@
  * What each metric of an autoscaler asks for, or why it is not available. Sources: pkg/controller/podautoscaler (computeReplicasForMetric,
  * replica_calculator.go, metrics/client.go).
  */
-import { formatQuantity, quantityMilliValue } from "../../apimachinery/quantity.js";
-import type { MetricSpec, MetricStatus } from "../../kinds/schema/api/autoscaling.v2.js";
-import type { PodMetrics } from "../../kinds/schema/api/metrics.v1beta1.js";
-import type { WithObjectMeta, Pod } from "../runtime/api.js";
-import { errorMessage } from "../runtime/errors.js";
+import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
+import type { MetricSpec, MetricStatus } from "../../api/kinds/schema/api/autoscaling.v2.js";
+import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
+import type { WithObjectMeta, Pod } from "../../client/api.js";
+import { errorMessage } from "../../client/errors.js";
 import { type AdapterResponses, ofExternal, ofObject, ofPods } from "./adapted.js";
 import { byAverage, byUtilization, type CalculatorInput, type ReplicaProposal, type Tolerances } from "./calculator.js";
 import { requestsOf, samplesOf } from "./samples.js";

@@ -1,9 +1,9 @@
 /** What an autoscaler does with its target's scale. Pure. Source: pkg/controller/podautoscaler/horizontal.go reconcileAutoscaler. */
 
-import { scaledValue } from "../../apimachinery/quantity.js";
-import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition, HorizontalPodAutoscalerStatus } from "../../kinds/schema/api/autoscaling.v2.js";
-import type { WithObjectMeta, Pod } from "../runtime/api.js";
-import { timestamp } from "../runtime/time.js";
+import { scaledValue } from "../../api/machinery/quantity.js";
+import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerCondition, HorizontalPodAutoscalerStatus } from "../../api/kinds/schema/api/autoscaling.v2.js";
+import type { WithObjectMeta, Pod } from "../../client/api.js";
+import { timestamp } from "../../client/helpers/time.js";
 import { isSettling, type Tolerances } from "./calculator.js";
 import { allow, beginHistory, type ScaleHistory, remember } from "./history.js";
 import { type MetricsContext, type MetricFailure, type MetricProposal, metricProposal } from "./metrics.js";

@@ -1,14 +1,14 @@
 /** Reconciles an autoscaler: reads its target's scale, plans, and resizes the target. Source: pkg/controller/podautoscaler/horizontal.go. */
 import type { Client, Informer } from "../../client/client.js";
-import { groupOf } from "../../kinds/kind.js";
-import { parseLabelSelector, type Selector } from "../../kinds/labels.js";
-import { semanticEqual } from "../../kinds/validation/equality.js";
-import { METRICS_API } from "../../kinds/metrics/index.js";
-import type { PodMetrics } from "../../kinds/schema/api/metrics.v1beta1.js";
-import { API_SERVICES, type WithObjectMeta, type KubeObject, keyOf, type Pod, splitKey, withGvk } from "../runtime/api.js";
-import { isConflict, isNotFound, errorMessage } from "../runtime/errors.js";
-import type { ServedResource, ServedResources } from "../runtime/served.js";
-import type { Clock, ReconcileResult, EventRecorder } from "../runtime/types.js";
+import { groupOf } from "../../api/kinds/kind.js";
+import { parseLabelSelector, type Selector } from "../../api/kinds/labels.js";
+import { semanticEqual } from "../../api/kinds/validation/equality.js";
+import { METRICS_API } from "../../api/kinds/metrics/index.js";
+import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
+import { API_SERVICES, type WithObjectMeta, type KubeObject, keyOf, type Pod, splitKey, withGvk } from "../../client/api.js";
+import { isConflict, isNotFound, errorMessage } from "../../client/errors.js";
+import type { ServedResource, ServedResources } from "../runtime/served-resources.js";
+import type { Clock, ReconcileResult, EventRecorder } from "../../client/component/types.js";
 import type { ScaleHistory } from "./history.js";
 import { notServed } from "./adapted.js";
 import type { Adapters } from "./adapters.js";

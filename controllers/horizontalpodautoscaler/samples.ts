@@ -1,13 +1,13 @@
 /**
  * What the pods of a target use and request, in thousandths. Sources: pkg/controller/podautoscaler/metrics/client.go, replica_calculator.go calculateRequests.
  */
-import { podRequirements } from "../../kinds/core/pod/requirements.js";
-import { isSidecar } from "../../kinds/core/pod/visit.js";
-import { quantityMilliValue } from "../../apimachinery/quantity.js";
-import { amountOf } from "../../kinds/resourcelist.js";
-import type { PodMetrics } from "../../kinds/schema/api/metrics.v1beta1.js";
-import { parseDuration } from "../../kinds/time.js";
-import type { WithObjectMeta, Pod } from "../runtime/api.js";
+import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
+import { isSidecar } from "../../api/kinds/core/pod/visit.js";
+import { quantityMilliValue } from "../../api/machinery/quantity.js";
+import { amountOf } from "../../api/kinds/resource-list.js";
+import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
+import { parseDuration } from "../../api/kinds/time.js";
+import type { WithObjectMeta, Pod } from "../../client/api.js";
 
 /** Amounts by the names of pods. */
 export type PodAmounts = ReadonlyMap<string, number>;

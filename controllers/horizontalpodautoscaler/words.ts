@@ -1,6 +1,6 @@
 /** Why an autoscaler does not scale, as statements. Pure: all facts are in its conditions. */
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { verbatim, say } from "../runtime/phrase.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { verbatim, say } from "../../client/component/phrase.js";
 import type { Autoscaler } from "./plan.js";
 
 export function aboutAutoscaler({ metadata, spec, status }: Autoscaler): DecisionStatement[] {

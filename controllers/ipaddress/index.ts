@@ -1,11 +1,11 @@
-import { addressObject } from "../../kinds/networking/ipaddress/allocation.js";
-import { findServiceCIDRsOf } from "../../kinds/networking/servicecidr/networks.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { IP_ADDRESSES, keyOf, SERVICE_CIDRS, SERVICES, splitKey } from "../runtime/api.js";
-import { isNotFound, ignoreErrors } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import { createEventSeriesRecorder } from "../runtime/seriesevents.js";
-import type { Controller, Timer } from "../runtime/types.js";
+import { addressObject } from "../../api/kinds/networking/ipaddress/allocation.js";
+import { findServiceCIDRsOf } from "../../api/kinds/networking/servicecidr/networks.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { IP_ADDRESSES, keyOf, SERVICE_CIDRS, SERVICES, splitKey } from "../../client/api.js";
+import { isNotFound, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { createEventSeriesRecorder } from "../../client/events/series.js";
+import type { Controller, Timer } from "../../client/component/types.js";
 import { type AddressFacts, planAddress, planService } from "./plan.js";
 
 const NAME = "ipallocator-repair-controller";

@@ -1,7 +1,7 @@
 /** What is wrong between Services and the IPAddresses of their cluster IPs. Pure. Source: pkg/registry/core/service/ipallocator/controller/repairip.go. */
-import { addressName, familyOf, hasAllocatorLabels, isAllocated } from "../../kinds/networking/ipaddress/allocation.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { parseIPSloppy } from "../../apimachinery/ip.js";
+import { addressName, familyOf, hasAllocatorLabels, isAllocated } from "../../api/kinds/networking/ipaddress/allocation.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { parseIPSloppy } from "../../api/machinery/ip.js";
 
 /** How long an address may exist without its Service: the longest time of a request. */
 const GRACE_MS = 60_000;

@@ -1,5 +1,5 @@
 /** How long failures delay the replacement of pods. Source: pkg/controller/job/backoff_utils.go. Times in milliseconds. */
-import type { Pod } from "../runtime/api.js";
+import type { Pod } from "../../client/api.js";
 import { allIndexFailures, finishTime } from "./pods.js";
 
 const BASE = 10_000;

@@ -1,14 +1,14 @@
-import { isJobFinished } from "../../kinds/batch/job/conditions.js";
-import { matchesLabelSelector } from "../../kinds/labels.js";
-import type { LabelSelector } from "../../kinds/validation/metadata.js";
-import { JOBS, type Job, keyOf, PODS, type Pod, splitKey } from "../runtime/api.js";
-import { resolveControllerRef } from "../runtime/dependents.js";
-import { controllerOf } from "../runtime/podtemplate.js";
-import { createWorkQueue, sizeBy, stoppable } from "../runtime/queue.js";
-import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
-import type { Controller } from "../runtime/types.js";
+import { isJobFinished } from "../../api/kinds/batch/job/conditions.js";
+import { matchesLabelSelector } from "../../api/kinds/labels.js";
+import type { LabelSelector } from "../../api/kinds/validation/metadata.js";
+import { JOBS, type Job, keyOf, PODS, type Pod, splitKey } from "../../client/api.js";
+import { resolveControllerRef } from "../runtime/enqueue-owners.js";
+import { controllerOf } from "../../client/helpers/pod-template.js";
+import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
+import type { Controller } from "../../client/component/types.js";
 import { isTracked } from "./pods.js";
-import { untrack } from "./managepods.js";
+import { untrack } from "./manage-pods.js";
 import { createReconcile, isManagedElsewhere } from "./reconcile.js";
 
 const selects = (job: Job, labels: Record<string, string> | undefined): boolean => matchesLabelSelector(job.spec.selector as LabelSelector, labels);

@@ -1,4 +1,4 @@
-import type { IndexInterval } from "../../kinds/batch/job/indexes.js";
+import type { IndexInterval } from "../../api/kinds/batch/job/indexes.js";
 /** Sets of completion indexes as ordered intervals, and their text: `0,2-5`. Source: pkg/controller/job/indexed_job_utils.go orderedIntervals. */
 
 export class Indexes {

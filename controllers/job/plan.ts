@@ -1,10 +1,10 @@
 /** Whether a Job is finished, and which pods it makes or deletes next. Source: pkg/controller/job syncJob, manageJob. Times in milliseconds. */
-import { milliseconds } from "../../apimachinery/int64.js";
-import type { JobCondition } from "../../kinds/schema/api/batch.v1.js";
-import { sortPodsForDeletion } from "../runtime/activepods.js";
-import type { Job, Pod } from "../runtime/api.js";
-import { isPodTerminating } from "../runtime/podutil.js";
-import { parseTime, timestamp } from "../runtime/time.js";
+import { milliseconds } from "../../api/machinery/int64.js";
+import type { JobCondition } from "../../api/kinds/schema/api/batch.v1.js";
+import { sortPodsForDeletion } from "../runtime/active-pods.js";
+import type { Job, Pod } from "../../client/api.js";
+import { isPodTerminating } from "../../client/helpers/pod-util.js";
+import { parseTime, timestamp } from "../../client/helpers/time.js";
 import { remainingTime, remainingTimeOfIndex } from "./backoff.js";
 import { Indexes } from "./intervals.js";
 import { completionIndex, isPodFailed, isValidIndex, replacesOnlyFailed } from "./pods.js";

@@ -1,9 +1,9 @@
 /** Functions over the pods of a Job. Source: pkg/controller/job/{job_controller,indexed_job_utils,backoff_utils,tracking_utils}.go. */
-import { milliseconds } from "../../apimachinery/int64.js";
-import type { ContainerStatus } from "../../kinds/schema/api/core.v1.js";
-import type { Job, Pod } from "../runtime/api.js";
-import { podCondition } from "../runtime/podutil.js";
-import { parseTime } from "../runtime/time.js";
+import { milliseconds } from "../../api/machinery/int64.js";
+import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Job, Pod } from "../../client/api.js";
+import { podCondition } from "../../client/helpers/pod-util.js";
+import { parseTime } from "../../client/helpers/time.js";
 
 export const FINALIZER = "batch.kubernetes.io/job-tracking";
 /** The name of an annotation and of a label. */

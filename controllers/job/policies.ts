@@ -1,7 +1,7 @@
 /** How a Job's policies judge failed pods and succeeded indexes. Source: pkg/controller/job/{pod_failure_policy,success_policy}.go. */
-import type { PodFailurePolicy, PodFailurePolicyOnExitCodesRequirement, PodFailurePolicyRule, SuccessPolicy } from "../../kinds/schema/api/batch.v1.js";
-import type { ContainerStatus } from "../../kinds/schema/api/core.v1.js";
-import type { Pod } from "../runtime/api.js";
+import type { PodFailurePolicy, PodFailurePolicyOnExitCodesRequirement, PodFailurePolicyRule, SuccessPolicy } from "../../api/kinds/schema/api/batch.v1.js";
+import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
 import { Indexes } from "./intervals.js";
 
 interface FailureVerdict {

@@ -1,18 +1,18 @@
-import { isJobFinished } from "../../kinds/batch/job/conditions.js";
-import type { JobStatus } from "../../kinds/schema/api/batch.v1.js";
-import { JOBS, type Job, PODS, type Pod, splitKey, withGvk } from "../runtime/api.js";
-import { isNotFound, ignoreErrors } from "../runtime/errors.js";
-import { timestamp } from "../runtime/time.js";
-import type { Reconcile, ReconcileResult } from "../runtime/types.js";
+import { isJobFinished } from "../../api/kinds/batch/job/conditions.js";
+import type { JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
+import { JOBS, type Job, PODS, type Pod, splitKey, withGvk } from "../../client/api.js";
+import { isNotFound, ignoreErrors } from "../../client/errors.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { type BackoffRecord, NO_FAILURES } from "./backoff.js";
 import { condition, deadline, isComplete, plan, verdict } from "./plan.js";
-import { createJobPods, type ManagedPods } from "./managepods.js";
-import { JOB } from "./podof.js";
+import { createJobPods, type ManagedPods } from "./manage-pods.js";
+import { JOB } from "./pod-of.js";
 import { survey } from "./survey.js";
 import { track, withCondition } from "./track.js";
-import { createStatusTracker } from "./trackstatus.js";
+import { createStatusTracker } from "./track-status.js";
 import { explainFinishedJob, explainRunningJob } from "./words.js";
-import type { ReconcilerDeps } from "../runtime/reconcilerdeps.js";
+import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 
 /** Whether another controller manages the Job. */
 export const isManagedElsewhere = (job: Job): boolean => (job.spec.managedBy ?? "kubernetes.io/job-controller") !== "kubernetes.io/job-controller";

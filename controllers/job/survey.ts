@@ -1,6 +1,6 @@
 /** What a Job's pods and status add up to before the controller acts. Source: pkg/controller/job syncJob and the functions that it calls. */
-import type { Job, Pod } from "../runtime/api.js";
-import { isPodActive, isPodReady, isPodTerminating } from "../runtime/podutil.js";
+import type { Job, Pod } from "../../client/api.js";
+import { isPodActive, isPodReady, isPodTerminating } from "../../client/helpers/pod-util.js";
 import { type BackoffRecord, nextRecord } from "./backoff.js";
 import { Indexes } from "./intervals.js";
 import { allIndexFailures, completionIndex, finishTime, indexFailures, isPodFailed, isPodSucceeded, isTracked, isValidIndex } from "./pods.js";

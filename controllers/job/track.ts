@@ -2,8 +2,8 @@
  * Counts each pod exactly once, even after a crash: first its uid goes into status.uncountedTerminatedPods, then the finalizer is removed, then the counter is
  * raised. Pure. Source: pkg/controller/job trackJobStatusAndRemoveFinalizers.
  */
-import type { JobCondition, JobStatus } from "../../kinds/schema/api/batch.v1.js";
-import type { Job, Pod } from "../runtime/api.js";
+import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
+import type { Job, Pod } from "../../client/api.js";
 import { Indexes } from "./intervals.js";
 import { condition } from "./plan.js";
 import { completionIndex, isPodFailed, isPodSucceeded, isTracked, isValidIndex } from "./pods.js";

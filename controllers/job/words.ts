@@ -1,9 +1,9 @@
 /** What a Job waits for, as statements. Pure. */
-import type { Job } from "../runtime/api.js";
-import { errorMessage } from "../runtime/errors.js";
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { verbatim, say } from "../runtime/phrase.js";
-import { formatNameList, podRef, adviceForRejectedWrite } from "../runtime/waiting.js";
+import type { Job } from "../../client/api.js";
+import { errorMessage } from "../../client/errors.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { verbatim, say } from "../../client/component/phrase.js";
+import { formatNameList, podRef, adviceForRejectedWrite } from "../runtime/explanations.js";
 import { findCondition } from "./plan.js";
 import type { Survey } from "./survey.js";
 

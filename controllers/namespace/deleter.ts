@@ -1,14 +1,14 @@
 /** Empties a namespace, and reports the progress. Source: pkg/controller/namespace/deletion/namespaced_resources_deleter.go. */
 import type { Client, Informer } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { NAMESPACES } from "../runtime/api.js";
-import { isConflict, isNotFound, errorMessage } from "../runtime/errors.js";
-import type { NamedObject } from "../runtime/journal.js";
-import type { ServedResource } from "../runtime/served.js";
-import { timestamp } from "../runtime/time.js";
-import type { ControllerContext } from "../runtime/types.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { NAMESPACES } from "../../client/api.js";
+import { isConflict, isNotFound, errorMessage } from "../../client/errors.js";
+import type { NamedObject } from "../../client/component/journal.js";
+import type { ServedResource } from "../runtime/served-resources.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { ControllerContext } from "../../client/component/types.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { MAX_NAMES_SHOWN } from "../runtime/waiting.js";
+import { MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 import { type Content, conditionsAfter } from "./plan.js";
 import { explainTerminatingNamespace } from "./words.js";
 

@@ -1,11 +1,11 @@
 import type { Client, Informer, ResourceRef } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { NAMESPACES } from "../runtime/api.js";
-import { isNotFound } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import { type WatchedResource, groupResourceKey, type ServedResources, syncWatchedResources } from "../runtime/served.js";
-import { parseTime } from "../runtime/time.js";
-import type { Controller, ControllerContext, ReconcileResult, RunningController } from "../runtime/types.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { NAMESPACES } from "../../client/api.js";
+import { isNotFound } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { type WatchedResource, groupResourceKey, type ServedResources, syncWatchedResources } from "../runtime/served-resources.js";
+import { parseTime } from "../../client/helpers/time.js";
+import type { Controller, ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
 import { createResourcesDeleter } from "./deleter.js";
 import { type Content, FINALIZER_ESTIMATE, NOTHING, podEstimate } from "./plan.js";
 

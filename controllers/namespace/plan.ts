@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 
 /** core/v1 NamespaceCondition. */
 export interface NamespaceCondition {

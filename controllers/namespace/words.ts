@@ -1,6 +1,6 @@
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { verbatim, say } from "../runtime/phrase.js";
-import { MAX_NAMES_SHOWN, explainBlockedDeletion } from "../runtime/waiting.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { verbatim, say } from "../../client/component/phrase.js";
+import { MAX_NAMES_SHOWN, explainBlockedDeletion } from "../runtime/explanations.js";
 
 const nameOf = ({ kind, name }: NamedObject): string => `${kind.toLowerCase()} ${name}`;
 

@@ -1,13 +1,13 @@
 /** Which CSI drivers run on a node, as its kubelet reports them. Sources: pkg/volume/csi/nodeinfomanager, and NodeGetInfo of the drivers. */
 import type { Informer } from "../../client/client.js";
-import type { CSINode as CSINodeFields, CSINodeDriver } from "../../kinds/schema/api/storage.v1.js";
-import { type WithObjectMeta, CSI_NODES, NODES, type Node } from "../runtime/api.js";
+import type { CSINode as CSINodeFields, CSINodeDriver } from "../../api/kinds/schema/api/storage.v1.js";
+import { type WithObjectMeta, CSI_NODES, NODES, type Node } from "../../client/api.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
-import { isAlreadyExists, ignoreErrors } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { ControllerContext, RunningController } from "../runtime/types.js";
-import { ZONE } from "../../kinds/core/node/labels.js";
-import { azureDiskLimit, ebsLimit, isUnlimited, persistentDiskLimit } from "./attachlimits.js";
+import { isAlreadyExists, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { ZONE } from "../../api/kinds/core/node/labels.js";
+import { azureDiskLimit, ebsLimit, isUnlimited, persistentDiskLimit } from "./attach-limits.js";
 
 const MIGRATED = ["aws-ebs", "azure-disk", "azure-file", "cinder", "gce-pd", "portworx-volume", "vsphere-volume"].map((name) => `kubernetes.io/${name}`);
 

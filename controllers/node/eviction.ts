@@ -1,14 +1,14 @@
-import { sameJson } from "../../kinds/gofmt.js";
+import { sameJson } from "../../api/kinds/go-fmt.js";
 import { CHANGES_ONLY, type Informer } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { keyOf, NODES, PODS, type Pod, splitKey } from "../runtime/api.js";
-import { controllerClient } from "../runtime/context.js";
-import { indexByNode } from "../runtime/podutil.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import { timestamp } from "../runtime/time.js";
-import type { Controller } from "../runtime/types.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { keyOf, NODES, PODS, type Pod, splitKey } from "../../client/api.js";
+import { controllerClient } from "../../client/component/context.js";
+import { indexByNode } from "../../client/helpers/pod-util.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { Controller } from "../../client/component/types.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
-import { getTolerationTime } from "./evictionplan.js";
+import { getTolerationTime } from "./eviction-plan.js";
 import type { Taint } from "./plan.js";
 
 const NAME = "taint-eviction-controller";

@@ -1,10 +1,10 @@
 /** Whether a node still reports. Pure. Source: pkg/controller/nodelifecycle tryUpdateNodeHealth. Times are milliseconds since the epoch. */
 
-import type { KubeObject } from "../../kinds/object.js";
-import type { NodeCondition } from "../../kinds/schema/api/core.v1.js";
-import type { Node } from "../runtime/api.js";
-import { readyCondition } from "../runtime/nodes.js";
-import { parseTime } from "../runtime/time.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { NodeCondition } from "../../api/kinds/schema/api/core.v1.js";
+import type { Node } from "../../client/api.js";
+import { readyCondition } from "../../client/helpers/nodes.js";
+import { parseTime } from "../../client/helpers/time.js";
 
 /** --node-monitor-grace-period: how long a node may be silent after its last report. */
 export const GRACE_MS = 50_000;
@@ -20,7 +20,7 @@ export interface NodeHealth {
   readonly renewTime?: string;
 }
 
-/** The new health of a node. `lease`: true instead of a Lease that need not be written (controllers/runtime/heartbeats.ts). `saved`: its health at the last check. */
+/** The new health of a node. `lease`: true instead of a Lease that need not be written (client/component/heartbeats.ts). `saved`: its health at the last check. */
 export function observe(node: Node, lease: KubeObject | boolean | undefined, saved: NodeHealth | undefined, now: number): NodeHealth {
   const ready = readyCondition(node);
   const renewTime: string | undefined = lease === true ? new Date(now).toISOString() : lease ? lease.spec?.renewTime : undefined;

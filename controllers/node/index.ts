@@ -1,11 +1,11 @@
 import type { Informer } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { NODES, type Node } from "../runtime/api.js";
-import { controllerClient } from "../runtime/context.js";
-import { isNotFound, ignoreErrors } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import { timestamp } from "../runtime/time.js";
-import type { Controller } from "../runtime/types.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { NODES, type Node } from "../../client/api.js";
+import { controllerClient } from "../../client/component/context.js";
+import { isNotFound, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { Controller } from "../../client/component/types.js";
 import { runMonitor } from "./monitor.js";
 import { missingEviction, taintsFor } from "./plan.js";
 

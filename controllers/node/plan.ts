@@ -1,5 +1,5 @@
-import type { KubeObject } from "../../kinds/object.js";
-import { readyCondition } from "../runtime/nodes.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { readyCondition } from "../../client/helpers/nodes.js";
 
 /** core/v1 Taint. */
 export interface Taint {

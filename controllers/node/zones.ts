@@ -1,7 +1,7 @@
 /** How fast nodes may be emptied, by zone. Times in milliseconds. Source: pkg/controller/nodelifecycle handleDisruption, scheduler/rate_limited_queue.go. */
-import type { Node } from "../runtime/api.js";
-import { isNodeReady } from "../runtime/nodes.js";
-import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../kinds/core/node/labels.js";
+import type { Node } from "../../client/api.js";
+import { isNodeReady } from "../../client/helpers/nodes.js";
+import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
 
 /** Nodes a second: --node-eviction-rate, --secondary-node-eviction-rate. */
 const RATE = 0.1;

@@ -2,13 +2,13 @@
  * Deletes pods that no kubelet will end: on nodes that are gone or out of service, or terminating without a node. Also deletes ended pods when there are too
  * many.
  */
-import { keyOf, NODES, type Node, PODS, type Pod } from "../runtime/api.js";
-import { controllerClient } from "../runtime/context.js";
-import { isConflict, isNotFound, errorMessage } from "../runtime/errors.js";
-import { indexByNode, isPodTerminal, withPodCondition } from "../runtime/podutil.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import { timestamp } from "../runtime/time.js";
-import type { Controller } from "../runtime/types.js";
+import { keyOf, NODES, type Node, PODS, type Pod } from "../../client/api.js";
+import { controllerClient } from "../../client/component/context.js";
+import { isConflict, isNotFound, errorMessage } from "../../client/errors.js";
+import { indexByNode, isPodTerminal, withPodCondition } from "../../client/helpers/pod-util.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { Controller } from "../../client/component/types.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { type Collected, isOnItsWayOut, planCollection } from "./plan.js";
 

@@ -1,8 +1,8 @@
 /** Which pods no kubelet will end. Pure. Source: pkg/controller/podgc gc_controller.go. Times are milliseconds since the epoch. */
-import type { Node, Pod } from "../runtime/api.js";
-import { isNodeReady } from "../runtime/nodes.js";
-import { isTerminating } from "../runtime/podutil.js";
-import { parseTime } from "../runtime/time.js";
+import type { Node, Pod } from "../../client/api.js";
+import { isNodeReady } from "../../client/helpers/nodes.js";
+import { isTerminating } from "../../client/helpers/pod-util.js";
+import { parseTime } from "../../client/helpers/time.js";
 
 /** How long the controller waits for a missing node to come back. */
 const QUARANTINE_MS = 40_000;

@@ -1,7 +1,7 @@
 /** ReplicaSet and ReplicationController, which share one controller. Source: pkg/controller/replication, which wraps pkg/controller/replicaset. */
 import type { ResourceRef } from "../../client/client.js";
-import type { LabelSelector } from "../../kinds/validation/metadata.js";
-import { type Gvk, REPLICA_SETS, REPLICATION_CONTROLLERS, type ReplicaSet } from "../runtime/api.js";
+import type { LabelSelector } from "../../api/kinds/validation/metadata.js";
+import { type Gvk, REPLICA_SETS, REPLICATION_CONTROLLERS, type ReplicaSet } from "../../client/api.js";
 
 export interface Flavour {
   readonly gvk: Gvk;

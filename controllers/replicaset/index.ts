@@ -1,9 +1,9 @@
 import { CHANGES_ONLY } from "../../client/client.js";
-import { keyOf, PODS, type Pod, type ReplicaSet } from "../runtime/api.js";
-import { enqueueOwnersHandler } from "../runtime/dependents.js";
-import { createWorkQueue, sizeBy, stoppable } from "../runtime/queue.js";
-import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
-import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
+import { keyOf, PODS, type Pod, type ReplicaSet } from "../../client/api.js";
+import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
+import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { type Flavour, REPLICA_SET, REPLICATION_CONTROLLER } from "./flavours.js";
 import { createReconcile } from "./reconcile.js";
 

@@ -1,5 +1,5 @@
 /** How many pods a ReplicaSet makes or deletes next. Source: pkg/controller/replicaset manageReplicas. */
-import type { Pod, ReplicaSet } from "../runtime/api.js";
+import type { Pod, ReplicaSet } from "../../client/api.js";
 import { rankForDeletion } from "./rank.js";
 
 /** Most pods made or deleted in one sync. */

@@ -1,8 +1,8 @@
 /** Which pods are deleted first. Source: pkg/controller/controller_utils.go ActivePodsWithRanks. */
-import { byProgress, byRestarts } from "../runtime/activepods.js";
-import type { Pod } from "../runtime/api.js";
-import { isPodActive, isPodReady, podReadyTime } from "../runtime/podutil.js";
-import { parseTime } from "../runtime/time.js";
+import { byProgress, byRestarts } from "../runtime/active-pods.js";
+import type { Pod } from "../../client/api.js";
+import { isPodActive, isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
+import { parseTime } from "../../client/helpers/time.js";
 
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 

@@ -1,10 +1,10 @@
 /** What a ReplicaSet reports. Source: pkg/controller/replicaset/replica_set_utils.go. */
-import type { ReplicaSetCondition, ReplicaSetStatus } from "../../kinds/schema/api/apps.v1.js";
-import type { Pod, ReplicaSet } from "../runtime/api.js";
-import { errorMessage } from "../runtime/errors.js";
+import type { ReplicaSetCondition, ReplicaSetStatus } from "../../api/kinds/schema/api/apps.v1.js";
+import type { Pod, ReplicaSet } from "../../client/api.js";
+import { errorMessage } from "../../client/errors.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { isPodAvailable, isPodReady } from "../runtime/podutil.js";
-import { timestamp } from "../runtime/time.js";
+import { isPodAvailable, isPodReady } from "../../client/helpers/pod-util.js";
+import { timestamp } from "../../client/helpers/time.js";
 
 const REPLICA_FAILURE = "ReplicaFailure";
 

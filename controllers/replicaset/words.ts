@@ -1,10 +1,10 @@
 /** What a set of pods waits for, as statements. Pure. */
-import type { Pod, ReplicaSet } from "../runtime/api.js";
-import { errorMessage } from "../runtime/errors.js";
-import type { DecisionStatement } from "../runtime/journal.js";
-import { verbatim, say } from "../runtime/phrase.js";
-import { isPodAvailable } from "../runtime/podutil.js";
-import { explainUnavailablePods, adviceForRejectedWrite } from "../runtime/waiting.js";
+import type { Pod, ReplicaSet } from "../../client/api.js";
+import { errorMessage } from "../../client/errors.js";
+import type { DecisionStatement } from "../../client/component/journal.js";
+import { verbatim, say } from "../../client/component/phrase.js";
+import { isPodAvailable } from "../../client/helpers/pod-util.js";
+import { explainUnavailablePods, adviceForRejectedWrite } from "../runtime/explanations.js";
 
 /** `active`: the pods that the sync has seen; `failure`: the error from making or deleting pods; `kind`: the set's kind. */
 export function statementsOf(kind: string, set: ReplicaSet, active: readonly Pod[], failure: unknown, now: number): DecisionStatement[] {

@@ -1,8 +1,8 @@
-import { keyOf, PODS, type Pod } from "../runtime/api.js";
-import { controllerClient } from "../runtime/context.js";
-import { controllerOf } from "../runtime/podtemplate.js";
-import { isPodTerminal } from "../runtime/podutil.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
+import { keyOf, PODS, type Pod } from "../../client/api.js";
+import { controllerClient } from "../../client/component/context.js";
+import { controllerOf } from "../../client/helpers/pod-template.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import {
   addClaimIndex,
   podClaimNames,
@@ -12,8 +12,8 @@ import {
   type ResourceClaim,
   type ResourceClaimTemplate,
   usesClaims,
-} from "../runtime/resourceclaims.js";
-import type { Controller } from "../runtime/types.js";
+} from "../../client/helpers/resource-claims.js";
+import type { Controller } from "../../client/component/types.js";
 import { isDone } from "./plan.js";
 import { BY_POD, ResourceClaims } from "./reconcile.js";
 

@@ -1,10 +1,10 @@
 /** The decisions about claims and the pods that use them. Pure. Sources: pkg/controller/resourceclaim, k8s.io/dynamic-resource-allocation/resourceclaim. */
-import type * as core from "../../kinds/schema/api/core.v1.js";
-import type * as v1 from "../../kinds/schema/api/resource.v1.js";
-import type { Pod } from "../runtime/api.js";
-import { controllerOf } from "../runtime/podtemplate.js";
-import { isPodTerminal } from "../runtime/podutil.js";
-import type { ResourceClaim, ResourceClaimTemplate } from "../runtime/resourceclaims.js";
+import type * as core from "../../api/kinds/schema/api/core.v1.js";
+import type * as v1 from "../../api/kinds/schema/api/resource.v1.js";
+import type { Pod } from "../../client/api.js";
+import { controllerOf } from "../../client/helpers/pod-template.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import type { ResourceClaim, ResourceClaimTemplate } from "../../client/helpers/resource-claims.js";
 
 type Consumer = v1.ResourceClaimConsumerReference;
 

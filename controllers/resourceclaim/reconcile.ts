@@ -1,11 +1,11 @@
 /** Makes the claims of pods from templates, and keeps reservations up to date. Source: pkg/controller/resourceclaim/controller.go. */
 import type { Client, Informer, ResourceClient } from "../../client/client.js";
-import type { PodResourceClaim } from "../../kinds/schema/api/core.v1.js";
-import { PODS, type Pod, splitKey, withGvk } from "../runtime/api.js";
-import { isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
-import { isPodTerminal } from "../runtime/podutil.js";
-import { isClaimForPod, RESOURCE_CLAIMS, type ResourceClaim, type ResourceClaimTemplate, resolvePodClaim } from "../runtime/resourceclaims.js";
-import type { EventRecorder } from "../runtime/types.js";
+import type { PodResourceClaim } from "../../api/kinds/schema/api/core.v1.js";
+import { PODS, type Pod, splitKey, withGvk } from "../../client/api.js";
+import { isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import { isClaimForPod, RESOURCE_CLAIMS, type ResourceClaim, type ResourceClaimTemplate, resolvePodClaim } from "../../client/helpers/resource-claims.js";
+import type { EventRecorder } from "../../client/component/types.js";
 import { claimFrom, FINALIZER, POD_CLAIM_ANNOTATION, planClaim, reservation } from "./plan.js";
 
 /** The index of claims by the uid of the pod that they were made for. */

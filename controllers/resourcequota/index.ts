@@ -2,14 +2,14 @@
  * Corrects the usage in the status of quotas. Admission adds what clients create; this controller subtracts what is deleted, and counts what existed before the
  * quota. Source: pkg/controller/resourcequota.
  */
-import { calculateUsage, changesCharge, type Evaluator, evaluatorOf, type QuotaFacts } from "../../kinds/core/resourcequota/usage/index.js";
-import { equalLists } from "../../kinds/resourcelist.js";
-import { type KubeObject, keyOf, PODS, RESOURCE_QUOTAS, type ResourceQuota, splitKey } from "../runtime/api.js";
-import { controllerClient } from "../runtime/context.js";
-import { isConflict, isNotFound } from "../runtime/errors.js";
-import { createWorkQueue } from "../runtime/queue.js";
-import { type WatchedResource, type ServedResource, type ServedResources, syncWatchedResources } from "../runtime/served.js";
-import type { Controller, ControllerContext, Reconcile, RunningController, Timer } from "../runtime/types.js";
+import { calculateUsage, changesCharge, type Evaluator, evaluatorOf, type QuotaFacts } from "../../api/kinds/core/resourcequota/usage/index.js";
+import { equalLists } from "../../api/kinds/resource-list.js";
+import { type KubeObject, keyOf, PODS, RESOURCE_QUOTAS, type ResourceQuota, splitKey } from "../../client/api.js";
+import { controllerClient } from "../../client/component/context.js";
+import { isConflict, isNotFound } from "../../client/errors.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
+import { type WatchedResource, type ServedResource, type ServedResources, syncWatchedResources } from "../runtime/served-resources.js";
+import type { Controller, ControllerContext, Reconcile, RunningController, Timer } from "../../client/component/types.js";
 import { isComplete, plan } from "./plan.js";
 
 /** --resource-quota-sync-period: pods that are stuck while terminating stop counting without an event. */

@@ -1,6 +1,6 @@
 /** The new status of a quota. Source: pkg/controller/resourcequota syncResourceQuota. */
-import { equalLists, listOf, maskList, type ResourceList } from "../../kinds/resourcelist.js";
-import type { ResourceQuota } from "../runtime/api.js";
+import { equalLists, listOf, maskList, type ResourceList } from "../../api/kinds/resource-list.js";
+import type { ResourceQuota } from "../../client/api.js";
 
 /** The new status from the measured usage; undefined when nothing differs. Usage that could not be measured stays as it was. */
 export function plan(quota: ResourceQuota, measured: ResourceList): { hard: Record<string, string>; used: Record<string, string> } | undefined {

@@ -3,10 +3,10 @@
  * pkg/controller/controller_ref_manager.go.
  */
 import type { Informer, ResourceClient } from "../../client/client.js";
-import type { Selector } from "../../kinds/labels.js";
-import type { Gvk, KubeObject } from "./api.js";
-import { aggregate, isInvalid, isNotFound, errorMessage, ignoreErrors } from "./errors.js";
-import { controllerOf, controllerRef } from "./podtemplate.js";
+import type { Selector } from "../../api/kinds/labels.js";
+import type { Gvk, KubeObject } from "../../client/api.js";
+import { aggregate, isInvalid, isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
+import { controllerOf, controllerRef } from "../../client/helpers/pod-template.js";
 
 const INDEX = "controller";
 const orphanIndexKey = (namespace: string): string => `orphans/${namespace}`;

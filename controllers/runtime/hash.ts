@@ -1,5 +1,5 @@
-import { goDump } from "./godump.js";
-import { safeEncode } from "./names.js";
+import { goDump } from "./go-dump.js";
+import { safeEncode } from "./safe-encode.js";
 
 /** FNV-1 of 32 bits over the UTF-8 bytes of `text` (Go's fnv.New32). */
 export function fnv1(text: string): number {

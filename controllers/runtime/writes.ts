@@ -1,8 +1,8 @@
 /** Writes that several controllers make. */
 import type { ResourceClient } from "../../client/client.js";
-import type { KubeObject, Pod } from "./api.js";
-import { isConflict, isNotFound, ignoreErrors } from "./errors.js";
-import { withPodCondition } from "./podutil.js";
+import type { KubeObject, Pod } from "../../client/api.js";
+import { isConflict, isNotFound, ignoreErrors } from "../../client/errors.js";
+import { withPodCondition } from "../../client/helpers/pod-util.js";
 
 /** Changes an object, unless another one has its name now. `change` returns undefined for no change. `subresource`: as in `ResourceClient.modify`. */
 export function modifyIfSameUid<T extends KubeObject>(

@@ -1,9 +1,9 @@
 /** Binds a pod to its chosen node: volumes first, then the pod. Source: pkg/scheduler bindingCycle, volumebinding BindPodVolumes. */
 import type { Client } from "../../client/client.js";
-import { errorMessage } from "../runtime/errors.js";
-import { RESOURCE_CLAIMS, type ResourceClaim } from "../runtime/resourceclaims.js";
-import type { EventSeriesRecorder } from "../runtime/seriesevents.js";
-import type { ControllerContext, Timer } from "../runtime/types.js";
+import { errorMessage } from "../../client/errors.js";
+import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
+import type { EventSeriesRecorder } from "../../client/events/series.js";
+import type { ControllerContext, Timer } from "../../client/component/types.js";
 import {
   annotation,
   BIND_COMPLETED,

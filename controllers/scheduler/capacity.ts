@@ -1,7 +1,7 @@
 /** Whether a driver has room for a new volume. Pure. Source: plugins/volumebinding/binder.go hasEnoughCapacity. */
-import { labelSelectorAsSelector } from "../../kinds/labels.js";
-import type * as storage from "../../kinds/schema/api/storage.v1.js";
-import type { WithObjectMeta, CSIDriver } from "../runtime/api.js";
+import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
+import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
+import type { WithObjectMeta, CSIDriver } from "../../client/api.js";
 import { amount } from "../volume/amount.js";
 import type { PersistentVolumeClaim, StorageClass } from "../volume/api.js";
 

@@ -1,5 +1,5 @@
 /** The conditions that the scheduler writes into a pod's status. Pure. */
-import { timestamp } from "../runtime/time.js";
+import { timestamp } from "../../client/helpers/time.js";
 import type { Pod } from "../volume/api.js";
 
 /** The pod with PodScheduled False; undefined when nothing would change. `nominated`: the nominated node, "" for none, undefined to keep the present one. */

@@ -3,7 +3,7 @@ import { CHANGES_ONLY, type Informers } from "../../client/client.js";
 import type { CapacityFacts, CSIStorageCapacity } from "./capacity.js";
 import { type Changed, tellOf } from "./hints.js";
 import type { CSINode, LimitFacts } from "./limits.js";
-import { CSI_NODES, type CSIDriver, type VolumeAttachment } from "../runtime/api.js";
+import { CSI_NODES, type CSIDriver, type VolumeAttachment } from "../../client/api.js";
 
 const ref = (resource: string) => ({ group: "storage.k8s.io", version: "v1", resource });
 const CAPACITIES = ref("csistoragecapacities");

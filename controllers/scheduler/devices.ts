@@ -1,12 +1,12 @@
 /** Pods that claim devices. Pure. Source: pkg/scheduler/framework/plugins/dynamicresources. */
-import type { ContainerExtendedResourceRequest } from "../../kinds/schema/api/core.v1.js";
-import type { AllocationResult } from "../../kinds/schema/api/resource.v1.js";
-import { nodeSelectorMatches, type SelectableNode } from "../runtime/nodes.js";
-import { isClaimForPod, type ResourceClaim, resolvePodClaim } from "../runtime/resourceclaims.js";
+import type { ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
+import type { AllocationResult } from "../../api/kinds/schema/api/resource.v1.js";
+import { nodeSelectorMatches, type SelectableNode } from "../../client/helpers/nodes.js";
+import { isClaimForPod, type ResourceClaim, resolvePodClaim } from "../../client/helpers/resource-claims.js";
 import type { Pod } from "../volume/api.js";
 import { type AllocatorFacts, allocateDevices } from "./allocator/index.js";
 import { type ExtendedFacts, type ExtendedState, extendedClaim } from "./extended.js";
-import type { NodeInfo, PodInfo } from "./nodeinfo.js";
+import type { NodeInfo, PodInfo } from "./node-info.js";
 import { nameOfClaim } from "./allocator/requests.js";
 import type { SearchBudget } from "./allocator/search.js";
 import { hasFailed } from "./readiness.js";

@@ -1,12 +1,12 @@
 /** Deletes the victims of a preemption. Source: pkg/scheduler/framework/preemption/executor.go. */
 import type { Client } from "../../client/client.js";
-import type { EventSeriesRecorder } from "../runtime/seriesevents.js";
-import { timestamp } from "../runtime/time.js";
-import type { Clock } from "../runtime/types.js";
+import type { EventSeriesRecorder } from "../../client/events/series.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { Clock } from "../../client/component/types.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
 import { PODS, type Pod } from "../volume/api.js";
 import type { BindingCycle } from "./binding.js";
-import type { PodInfo } from "./nodeinfo.js";
+import type { PodInfo } from "./node-info.js";
 import { PREEMPTED } from "./preemption.js";
 
 export class Evictions {

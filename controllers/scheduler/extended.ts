@@ -2,12 +2,12 @@
  * Extended resources that devices provide: a pod asks for `example.com/gpu`, a class has that name, and the scheduler makes a claim for the pod. Pure. Source:
  * dynamicresources/extendeddynamicresources.go.
  */
-import type { Container, ContainerExtendedResourceRequest } from "../../kinds/schema/api/core.v1.js";
-import type { DeviceRequest } from "../../kinds/schema/api/resource.v1.js";
-import type { DeviceClass, ResourceClaim } from "../runtime/resourceclaims.js";
+import type { Container, ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
+import type { DeviceRequest } from "../../api/kinds/schema/api/resource.v1.js";
+import type { DeviceClass, ResourceClaim } from "../../client/helpers/resource-claims.js";
 import { amount } from "../volume/amount.js";
 import type { Pod } from "../volume/api.js";
-import type { NodeInfo, PodInfo } from "./nodeinfo.js";
+import type { NodeInfo, PodInfo } from "./node-info.js";
 
 /** The annotation of claims that the scheduler makes. */
 export const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";

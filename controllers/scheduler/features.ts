@@ -1,4 +1,4 @@
-import { couldRestartAll } from "../../kinds/core/pod/status.js";
+import { couldRestartAll } from "../../api/kinds/core/pod/status.js";
 import type { Node, Pod } from "../volume/api.js";
 
 /** Features that the pod needs from its node's kubelet. Source: component-helpers/nodedeclaredfeatures, InferForScheduling. */

@@ -3,18 +3,18 @@
  * apis/config/v1/default_plugins.go.
  */
 
-import type { Selector } from "../../kinds/labels.js";
-import type { PodDisruptionBudget } from "../runtime/api.js";
-import { tolerates, untoleratedTaint } from "../runtime/nodes.js";
+import type { Selector } from "../../api/kinds/labels.js";
+import type { PodDisruptionBudget } from "../../client/api.js";
+import { tolerates, untoleratedTaint } from "../../client/helpers/nodes.js";
 import { createSearchBudget, type SearchBudget } from "./allocator/search.js";
 import { blockedClaims, type ClaimChoice, chooseDevices, type DeviceClaims, type DeviceFacts, deviceClaims } from "./devices.js";
 import { comesFromDevices, type ExtendedState, extendedState } from "./extended.js";
 import { declaredFeatures, neededFeatures } from "./features.js";
 import { attaches, exceedsVolumeLimits } from "./limits.js";
-import { matchesNodeAffinity, namedNodes } from "./nodeaffinity.js";
-import type { ClusterInfo, HostPort, NodeInfo, PodInfo } from "./nodeinfo.js";
+import { matchesNodeAffinity, namedNodes } from "./node-affinity.js";
+import type { ClusterInfo, HostPort, NodeInfo, PodInfo } from "./node-info.js";
 import type { Nominations } from "./nominations.js";
-import { type AffinityState, affinityState, judgeAffinity, type NamespaceLabels } from "./podaffinity.js";
+import { type AffinityState, affinityState, judgeAffinity, type NamespaceLabels } from "./pod-affinity.js";
 import { judgeSpread, type SpreadState, spreadState } from "./spread.js";
 import type { Pod } from "../volume/api.js";
 import {

@@ -2,8 +2,8 @@
  * Which changes may help an unschedulable pod: each plugin that rejected it has its own list. Pure. Source: EventsToRegister of
  * pkg/scheduler/framework/plugins, with its queueing hints.
  */
-import { semanticEqual } from "../../kinds/validation/equality.js";
-import { fitsNodeAffinity, type SelectableNode, tolerates, untoleratedTaint } from "../runtime/nodes.js";
+import { semanticEqual } from "../../api/kinds/validation/equality.js";
+import { fitsNodeAffinity, type SelectableNode, tolerates, untoleratedTaint } from "../../client/helpers/nodes.js";
 import {
   annotation,
   BIND_COMPLETED,
@@ -21,14 +21,14 @@ import { type CSIStorageCapacity, volumeLimit } from "./capacity.js";
 import { declaredFeatures } from "./features.js";
 import { type SchedulerPlugin, portTaken, UNSCHEDULABLE } from "./filters.js";
 import { attaches, type CSINode, volumeLimits } from "./limits.js";
-import { hostPorts, type PodInfo } from "./nodeinfo.js";
-import { affinityTerm, type NamespaceLabels } from "./podaffinity.js";
+import { hostPorts, type PodInfo } from "./node-info.js";
+import { affinityTerm, type NamespaceLabels } from "./pod-affinity.js";
 import { amountOf, fromList, podRequests } from "./resources.js";
 import { type SpreadConstraint, spreadConstraints } from "./spread.js";
 import { disksClash, ZONE_LABELS } from "./volumes.js";
-import type { VolumeAttachment } from "../runtime/api.js";
+import type { VolumeAttachment } from "../../client/api.js";
 import { resourcesOfClass } from "./extended.js";
-import { type DeviceClass, isClaimForPod, type ResourceClaim } from "../runtime/resourceclaims.js";
+import { type DeviceClass, isClaimForPod, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 
 /** The kinds of changes. */
 export interface HintResources {

@@ -1,9 +1,9 @@
 /** The devices of the cluster as the scheduler sees them, with the allocations that are not written yet. Source: dynamicresources/dra_manager.go. */
 import { randomUUID } from "node:crypto";
 import type { Informer, Informers } from "../../client/client.js";
-import { SelectorPrograms } from "../../kinds/resource/matching.js";
-import type { AllocationResult } from "../../kinds/schema/api/resource.v1.js";
-import { DEVICE_CLASSES, type DeviceClass, RESOURCE_CLAIMS, RESOURCE_SLICES, type ResourceClaim, type ResourceSlice } from "../runtime/resourceclaims.js";
+import { SelectorPrograms } from "../../api/kinds/resource/matching.js";
+import type { AllocationResult } from "../../api/kinds/schema/api/resource.v1.js";
+import { DEVICE_CLASSES, type DeviceClass, RESOURCE_CLAIMS, RESOURCE_SLICES, type ResourceClaim, type ResourceSlice } from "../../client/helpers/resource-claims.js";
 import { AllocatedDevices } from "./allocator/allocated.js";
 import type { SliceLister } from "./allocator/pools.js";
 import type { ClaimChoice, DeviceFacts } from "./devices.js";

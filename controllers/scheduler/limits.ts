@@ -1,9 +1,9 @@
 /** How many volumes of a driver fit on a node. Pure. Source: pkg/scheduler/framework/plugins/nodevolumelimits/csi.go. */
-import type * as core from "../../kinds/schema/api/core.v1.js";
-import type * as storage from "../../kinds/schema/api/storage.v1.js";
-import type { WithObjectMeta, VolumeAttachment } from "../runtime/api.js";
+import type * as core from "../../api/kinds/schema/api/core.v1.js";
+import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
+import type { WithObjectMeta, VolumeAttachment } from "../../client/api.js";
 import { claimClass, claimIsForPod, claimNameOf, migratedDriver, type PersistentVolumeClaim, type Pod } from "../volume/api.js";
-import type { NodeInfo } from "./nodeinfo.js";
+import type { NodeInfo } from "./node-info.js";
 import type { VolumeFacts } from "./volumes.js";
 
 export type CSINode = WithObjectMeta<storage.CSINode>;

@@ -2,7 +2,7 @@
  * Pods without a node, with the node on which preemption makes room for them. Less important pods leave that room free. Source: pkg/scheduler/backend/queue
  * nominator.
  */
-import type { PodInfo } from "./nodeinfo.js";
+import type { PodInfo } from "./node-info.js";
 
 const NOBODY: readonly PodInfo[] = [];
 

@@ -1,11 +1,11 @@
 /** One scheduling cycle: the node for a pod, or why there is none. Pure. Source: pkg/scheduler/schedule_one.go. */
 import { claimToFree, scoreDevices } from "./devices.js";
 import { type CycleState, filterNode, type SchedulerPlugin, preFilter, type Rejection, type SchedulerFacts, type SchedulingChoice } from "./filters.js";
-import type { NodeInfo, PodInfo } from "./nodeinfo.js";
+import type { NodeInfo, PodInfo } from "./node-info.js";
 import { histogram, preempt } from "./preemption.js";
 import { chooseNode } from "./scores.js";
 import { NO_CHOICE } from "./volumes.js";
-import type { ResourceClaim } from "../runtime/resourceclaims.js";
+import type { ResourceClaim } from "../../client/helpers/resource-claims.js";
 
 export interface NoFit {
   readonly message: string;

@@ -2,13 +2,13 @@
  * Which pods are removed for a pod that fits on no node. Pure, except that pods leave their node for the check and come back. Source:
  * pkg/scheduler/framework/preemption, plugins/defaultpreemption.
  */
-import { labelSelectorAsSelector } from "../../kinds/labels.js";
-import type { PodDisruptionBudget } from "../runtime/api.js";
-import { podCondition } from "../runtime/podutil.js";
-import { parseTime } from "../runtime/time.js";
+import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
+import type { PodDisruptionBudget } from "../../client/api.js";
+import { podCondition } from "../../client/helpers/pod-util.js";
+import { parseTime } from "../../client/helpers/time.js";
 import type { Pod } from "../volume/api.js";
 import { filterAnew, type Rejection, type SchedulerFacts } from "./filters.js";
-import type { NodeInfo, PodInfo } from "./nodeinfo.js";
+import type { NodeInfo, PodInfo } from "./node-info.js";
 
 /** The reason in the DisruptionTarget condition of a victim. */
 export const PREEMPTED = "PreemptionByScheduler";

@@ -1,7 +1,7 @@
 /** Which pods the placed pods like to be near, or away from. Pure. Source: pkg/scheduler/framework/plugins/interpodaffinity scoring.go processExistingPod. */
-import type { PodAffinityTerm } from "../../kinds/schema/api/core.v1.js";
+import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../volume/api.js";
-import type { NodeInfo, PodInfo } from "./nodeinfo.js";
+import type { NodeInfo, PodInfo } from "./node-info.js";
 
 export interface WeightedTerm {
   /** Below zero for anti-affinity. */

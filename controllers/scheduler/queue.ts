@@ -1,7 +1,7 @@
 /** Which pod is next, by priority and then by waiting time, and which pods wait for a change in the cluster. Source: pkg/scheduler/backend/queue. */
-import type { Clock, Timer } from "../runtime/types.js";
+import type { Clock, Timer } from "../../client/component/types.js";
 import type { SchedulerPlugin } from "./filters.js";
-import type { PodInfo } from "./nodeinfo.js";
+import type { PodInfo } from "./node-info.js";
 
 interface QueuedPod {
   readonly key: string;

@@ -1,7 +1,7 @@
 /** Devices that a driver must make ready before their pod is bound. Pure. Source: dynamicresources.go isClaimReadyForBinding, isClaimTimeout. */
-import type { DeviceRequestAllocationResult } from "../../kinds/schema/api/resource.v1.js";
-import type { ResourceClaim } from "../runtime/resourceclaims.js";
-import { parseTime } from "../runtime/time.js";
+import type { DeviceRequestAllocationResult } from "../../api/kinds/schema/api/resource.v1.js";
+import type { ResourceClaim } from "../../client/helpers/resource-claims.js";
+import { parseTime } from "../../client/helpers/time.js";
 
 /** How long a driver may take, in milliseconds: the default of the DynamicResources plugin. */
 export const READY_WITHIN_MS = 600_000;

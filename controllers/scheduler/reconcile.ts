@@ -1,12 +1,12 @@
 /** The scheduler's loop: informers update its view and the queue; pods are planned one after the other and bound at the same time. */
 import type { Client } from "../../client/client.js";
-import { isNotFound, errorMessage, ignoreErrors } from "../runtime/errors.js";
-import { isPodTerminal } from "../runtime/podutil.js";
-import { canStartWork } from "../runtime/queue.js";
-import type { DecisionNotes } from "../runtime/journal.js";
-import { addClaimIndex, podClaimNames, podsUsingClaim, type ResourceClaim, usesClaims } from "../runtime/resourceclaims.js";
-import { createEventSeriesRecorder, type EventSeriesRecorder } from "../runtime/seriesevents.js";
-import type { ControllerContext, RunningController, Timer } from "../runtime/types.js";
+import { isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import { canStartWork } from "../../client/workqueue/work-queue.js";
+import type { DecisionNotes } from "../../client/component/journal.js";
+import { addClaimIndex, podClaimNames, podsUsingClaim, type ResourceClaim, usesClaims } from "../../client/helpers/resource-claims.js";
+import { createEventSeriesRecorder, type EventSeriesRecorder } from "../../client/events/series.js";
+import type { ControllerContext, RunningController, Timer } from "../../client/component/types.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { claimKeysOf, keyOf, PODS, type Pod, splitKey } from "../volume/api.js";
 import { AllocationError } from "./allocator/requests.js";
@@ -16,7 +16,7 @@ import { deviceClaims } from "./devices.js";
 import { Evictions } from "./evictions.js";
 import type { SchedulingChoice } from "./filters.js";
 import { type Changed, shouldRequeuePod, same } from "./hints.js";
-import { type PodInfo, podInfo } from "./nodeinfo.js";
+import { type PodInfo, podInfo } from "./node-info.js";
 import { type NoFit, planPod } from "./plan.js";
 import { SchedulingQueue } from "./queue.js";
 import { resizeState } from "./resources.js";

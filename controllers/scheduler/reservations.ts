@@ -1,9 +1,9 @@
 /** Writes allocations and reservations into claims on devices. Source: dynamicresources.go bindClaim, Unreserve, PostFilter. */
 import type { Client } from "../../client/client.js";
-import { isNotFound, ignoreErrors } from "../runtime/errors.js";
-import { RESOURCE_CLAIMS, type ResourceClaim } from "../runtime/resourceclaims.js";
-import { formatTime } from "../../kinds/time.js";
-import type { ContainerExtendedResourceRequest } from "../../kinds/schema/api/core.v1.js";
+import { isNotFound, ignoreErrors } from "../../client/errors.js";
+import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
+import { formatTime } from "../../api/kinds/time.js";
+import type { ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../volume/api.js";
 import { EXTENDED_CLAIM } from "./extended.js";
 import { nameOfClaim } from "./allocator/requests.js";

@@ -1,6 +1,6 @@
 /** Requests and capacities as numbers. Pure. Source: component-helpers resource.PodRequests, pkg/scheduler/framework Resource. */
 
-import type { Container, ContainerStatus } from "../../kinds/schema/api/core.v1.js";
+import type { Container, ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import { amount } from "../volume/amount.js";
 import type { Pod } from "../volume/api.js";
 

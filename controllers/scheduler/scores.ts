@@ -3,13 +3,13 @@
  * those of the default profile. Source: pkg/scheduler/framework/plugins, apis/config/v1/default_plugins.go.
  */
 
-import { untoleratedTaint } from "../runtime/nodes.js";
-import { scoreAffinity } from "./affinityscore.js";
+import { untoleratedTaint } from "../../client/helpers/nodes.js";
+import { scoreAffinity } from "./affinity-score.js";
 import type { SchedulerFacts } from "./filters.js";
-import { preferredNodeScore } from "./nodeaffinity.js";
-import type { NodeInfo, PodInfo } from "./nodeinfo.js";
+import { preferredNodeScore } from "./node-affinity.js";
+import type { NodeInfo, PodInfo } from "./node-info.js";
 import type { SchedulerResources } from "./resources.js";
-import { scoreSpread } from "./spreadscore.js";
+import { scoreSpread } from "./spread-score.js";
 
 interface ScoreInput {
   readonly info: PodInfo;

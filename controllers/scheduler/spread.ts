@@ -1,11 +1,11 @@
 /** Topology spread constraints. Pure. Source: pkg/scheduler/framework/plugins/podtopologyspread. */
-import { labelSelectorAsSelector, type Selector, selectorFromSet } from "../../kinds/labels.js";
-import type { TopologySpreadConstraint } from "../../kinds/schema/api/core.v1.js";
-import { untoleratedTaint } from "../runtime/nodes.js";
+import { labelSelectorAsSelector, type Selector, selectorFromSet } from "../../api/kinds/labels.js";
+import type { TopologySpreadConstraint } from "../../api/kinds/schema/api/core.v1.js";
+import { untoleratedTaint } from "../../client/helpers/nodes.js";
 import type { Pod } from "../volume/api.js";
-import { matchesNodeAffinity } from "./nodeaffinity.js";
-import type { PodMatcher, PodsByNode } from "./matchingpods.js";
-import type { ClusterInfo, NodeInfo } from "./nodeinfo.js";
+import { matchesNodeAffinity } from "./node-affinity.js";
+import type { PodMatcher, PodsByNode } from "./matching-pods.js";
+import type { ClusterInfo, NodeInfo } from "./node-info.js";
 
 export interface SpreadConstraint extends PodMatcher {
   readonly maxSkew: number;

@@ -1,7 +1,7 @@
 /** The cluster as the scheduler sees it: what the API server reports, and the scheduler's own decisions that are not written yet. */
 import { CHANGES_ONLY, type Informer, type Informers } from "../../client/client.js";
-import { selectorFromSet } from "../../kinds/labels.js";
-import { NAMESPACES, POD_DISRUPTION_BUDGETS, type PodDisruptionBudget, SERVICES } from "../runtime/api.js";
+import { selectorFromSet } from "../../api/kinds/labels.js";
+import { NAMESPACES, POD_DISRUPTION_BUDGETS, type PodDisruptionBudget, SERVICES } from "../../client/api.js";
 import { indexServices } from "../runtime/endpoints/pods.js";
 import {
   CLAIMS,
@@ -24,7 +24,7 @@ import { csiFacts, watchCsi } from "./csi.js";
 import type { SchedulerFacts, SchedulingChoice } from "./filters.js";
 import { type Changed, tellOf, same } from "./hints.js";
 import { DeviceInventory } from "./inventory.js";
-import { ClusterInfo, type PodInfo } from "./nodeinfo.js";
+import { ClusterInfo, type PodInfo } from "./node-info.js";
 import { Nominations } from "./nominations.js";
 
 /** The free volumes of a class, and those of each claim. */

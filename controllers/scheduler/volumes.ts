@@ -1,5 +1,5 @@
 /** On which nodes a pod's claims can be served. Pure. Source: pkg/scheduler/framework/plugins/volumebinding, volumerestrictions, volumezone. */
-import type { Volume } from "../../kinds/schema/api/core.v1.js";
+import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { amount } from "../volume/amount.js";
 import {
   annotation,
@@ -16,11 +16,11 @@ import {
   type StorageClass,
 } from "../volume/api.js";
 import { findMatchingVolume, requestedStorage, volumeFitsNode } from "../volume/match.js";
-import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../kinds/core/node/labels.js";
-import { BETA_TO_GA } from "../../kinds/validation/nodelabels.js";
+import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
+import { BETA_TO_GA } from "../../api/kinds/validation/node-labels.js";
 import { type CapacityFacts, hasEnoughCapacity } from "./capacity.js";
 import type { LimitFacts } from "./limits.js";
-import type { NodeInfo } from "./nodeinfo.js";
+import type { NodeInfo } from "./node-info.js";
 
 /** Claims, volumes and classes as the scheduler sees them, with its own decisions that are not written yet. */
 export interface VolumeFacts extends CapacityFacts, LimitFacts {

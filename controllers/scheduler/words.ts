@@ -1,11 +1,11 @@
 /** Why a pod has no node, as statements. Pure. */
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { type Phrase, verbatim, say } from "../runtime/phrase.js";
-import { formatNameList, podRef } from "../runtime/waiting.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
+import { formatNameList, podRef } from "../runtime/explanations.js";
 import { amount } from "../volume/amount.js";
 import { annotation, claimClass, keyOf, NO_PROVISIONER, type PersistentVolumeClaim, type Pod, SELECTED_NODE } from "../volume/api.js";
 import type { SchedulerPlugin, SchedulerFacts } from "./filters.js";
-import type { PodInfo } from "./nodeinfo.js";
+import type { PodInfo } from "./node-info.js";
 import { chooseVolumes, podClaims, type VolumeFacts } from "./volumes.js";
 
 /** The change that may make a plugin accept the pod. */

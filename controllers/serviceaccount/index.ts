@@ -1,10 +1,10 @@
 import type { Informer, ResourceRef } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { isAlreadyExists, isNamespaceTerminating, isNotFound, ignoreErrors } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { isAlreadyExists, isNamespaceTerminating, isNotFound, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { ROOT_CA_NAME, rootCAConfigMap, rootCAIsCorrect } from "./plan.js";
-import { NAMESPACES, SERVICE_ACCOUNTS } from "../runtime/api.js";
+import { NAMESPACES, SERVICE_ACCOUNTS } from "../../client/api.js";
 
 const CONFIG_MAPS: ResourceRef = { group: "", version: "v1", resource: "configmaps" };
 const DEFAULT_ACCOUNT = "default";

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 
 export const ROOT_CA_NAME = "kube-root-ca.crt";
 const DESCRIPTION_KEY = "kubernetes.io/description";

@@ -1,10 +1,10 @@
 import type { Informer } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { isConflict, isNotFound } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { isConflict, isNotFound } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { accountOf, belongsTo, filled, isTokenSecret, lacks, withoutSecret } from "./plan.js";
-import { SECRETS, SERVICE_ACCOUNTS } from "../runtime/api.js";
+import { SECRETS, SERVICE_ACCOUNTS } from "../../client/api.js";
 
 const BY_ACCOUNT = "tokens by account";
 

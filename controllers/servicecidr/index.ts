@@ -1,13 +1,13 @@
 /** Keeps a deleted ServiceCIDR while Services have addresses only from it, and sets the Ready condition. Source: pkg/controller/servicecidrs. */
 import type { Client } from "../../client/client.js";
-import { isAllocated } from "../../kinds/networking/ipaddress/allocation.js";
-import { findServiceCIDRsOf, overlapping } from "../../kinds/networking/servicecidr/networks.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { IP_ADDRESSES, SERVICE_CIDRS } from "../runtime/api.js";
-import { isNotFound } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import { timestamp } from "../runtime/time.js";
-import type { Controller } from "../runtime/types.js";
+import { isAllocated } from "../../api/kinds/networking/ipaddress/allocation.js";
+import { findServiceCIDRsOf, overlapping } from "../../api/kinds/networking/servicecidr/networks.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { IP_ADDRESSES, SERVICE_CIDRS } from "../../client/api.js";
+import { isNotFound } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { Controller } from "../../client/component/types.js";
 import { DEFAULT_READY, defaultServiceCIDR, FINALIZER, planServiceCIDR, type Ready } from "./plan.js";
 
 /** Server-side apply of the Ready condition, which `manager` then owns. */

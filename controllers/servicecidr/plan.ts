@@ -1,7 +1,7 @@
 /** When a ServiceCIDR is ready, and when it may be deleted. Pure. Source: pkg/controller/servicecidrs, pkg/api/servicecidr. */
-import { FAMILY_LABEL, isAllocated } from "../../kinds/networking/ipaddress/allocation.js";
-import { findServiceCIDRsOf, networksOf, overlap } from "../../kinds/networking/servicecidr/networks.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { FAMILY_LABEL, isAllocated } from "../../api/kinds/networking/ipaddress/allocation.js";
+import { findServiceCIDRsOf, networksOf, overlap } from "../../api/kinds/networking/servicecidr/networks.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 
 export const FINALIZER = "networking.k8s.io/service-cidr-finalizer";
 

@@ -1,8 +1,8 @@
 /** Carries out the steps of a plan, with upstream's Events. Source: pkg/controller/statefulset/stateful_pod_control.go. */
 import type { Informer, ResourceClient } from "../../client/client.js";
-import { type PersistentVolumeClaim, type Pod, type StatefulSet, withGvk } from "../runtime/api.js";
-import { aggregate, isAlreadyExists, errorMessage } from "../runtime/errors.js";
-import type { EventRecorder } from "../runtime/types.js";
+import { type PersistentVolumeClaim, type Pod, type StatefulSet, withGvk } from "../../client/api.js";
+import { aggregate, isAlreadyExists, errorMessage } from "../../client/errors.js";
+import type { EventRecorder } from "../../client/component/types.js";
 import { claimNames, claimsFor, identityMatches, newPod, ordinalOf, STATEFUL_SET, setIdentity, setStorage, storageMatches } from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";
 import { hasUnexpectedController, isOwnerUpToDate, ownersFor } from "./retention.js";

@@ -1,6 +1,6 @@
 /** What a StatefulSet does not do yet, and which rule prevents it. Pure. Only for statements: the controller does not act on it. */
-import type { Pod, StatefulSet } from "../runtime/api.js";
-import { isPodTerminal, isTerminating } from "../runtime/podutil.js";
+import type { Pod, StatefulSet } from "../../client/api.js";
+import { isPodTerminal, isTerminating } from "../../client/helpers/pod-util.js";
 import { ordinalOf, type Revision, revisionOf, startOrdinal } from "./identity.js";
 
 /** An existing replica, or one to create at a revision. */

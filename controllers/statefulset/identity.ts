@@ -1,6 +1,6 @@
 /** Names, labels, volumes and claims of a StatefulSet's pods, by ordinal. Source: pkg/controller/statefulset/stateful_set_utils.go. */
-import type { KubeObject, PersistentVolumeClaim, Pod, PodTemplateSpec, StatefulSet } from "../runtime/api.js";
-import { podFromTemplate } from "../runtime/podtemplate.js";
+import type { KubeObject, PersistentVolumeClaim, Pod, PodTemplateSpec, StatefulSet } from "../../client/api.js";
+import { podFromTemplate } from "../../client/helpers/pod-template.js";
 
 export const STATEFUL_SET = { apiVersion: "apps/v1", kind: "StatefulSet" } as const;
 const POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name";

@@ -1,9 +1,9 @@
 import { CHANGES_ONLY } from "../../client/client.js";
-import { CLAIMS, keyOf, type PersistentVolumeClaim, PODS, type Pod, STATEFUL_SETS, type StatefulSet } from "../runtime/api.js";
-import { enqueueOwnersHandler } from "../runtime/dependents.js";
-import { createWorkQueue, sizeBy, stoppable } from "../runtime/queue.js";
-import { createReconcilerDeps } from "../runtime/reconcilerdeps.js";
-import type { Controller } from "../runtime/types.js";
+import { CLAIMS, keyOf, type PersistentVolumeClaim, PODS, type Pod, STATEFUL_SETS, type StatefulSet } from "../../client/api.js";
+import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
+import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
+import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
+import type { Controller } from "../../client/component/types.js";
 import { parentAndOrdinal } from "./identity.js";
 import { createReconcile } from "./reconcile.js";
 import { aboutPod } from "./words.js";

@@ -1,7 +1,7 @@
 /** What a StatefulSet needs next. Pure. Source: pkg/controller/statefulset updateStatefulSet; one plan is one call of it. */
-import type { PersistentVolumeClaim, Pod, StatefulSet } from "../runtime/api.js";
-import { isPodAvailable, isPodReady, isPodTerminal, isTerminating } from "../runtime/podutil.js";
-import { parseTime } from "../runtime/time.js";
+import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
+import { isPodAvailable, isPodReady, isPodTerminal, isTerminating } from "../../client/helpers/pod-util.js";
+import { parseTime } from "../../client/helpers/time.js";
 import { type Hold, type HoldFacts, heldAtRest, heldByCondemned, heldByReplica, isMissing, NO_HOLDS, type StatefulSetReplica } from "./holds.js";
 import { claimNames, identityMatches, inRange, ordinalOf, type Revision, replicasOf, revisionOf, startOrdinal, storageMatches } from "./identity.js";
 import { deletesWhenScaled, isClaimStale, isOwnerUpToDate } from "./retention.js";

@@ -1,4 +1,4 @@
-import { labelSelectorAsSelector, type Selector } from "../../kinds/labels.js";
+import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
 import { expendableRevisions, RevisionHistory } from "../history/history.js";
 import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import {
@@ -11,12 +11,12 @@ import {
   STATEFUL_SETS,
   type StatefulSet,
   splitKey,
-} from "../runtime/api.js";
-import { aggregate, isNotFound } from "../runtime/errors.js";
-import { controllerOf } from "../runtime/podtemplate.js";
-import { nextAvailabilityCheck } from "../runtime/podutil.js";
-import { slowStartBatch } from "../runtime/slowstart.js";
-import type { Reconcile, ReconcileResult } from "../runtime/types.js";
+} from "../../client/api.js";
+import { aggregate, isNotFound } from "../../client/errors.js";
+import { controllerOf } from "../../client/helpers/pod-template.js";
+import { nextAvailabilityCheck } from "../../client/helpers/pod-util.js";
+import { slowStartBatch } from "../runtime/slow-start.js";
+import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { Effects } from "./effects.js";
 import { isMemberOf, revisionOf, STATEFUL_SET } from "./identity.js";
@@ -24,7 +24,7 @@ import { type StatefulSetPhase, plan, replaceableAt, type StatefulSetStep } from
 import { type StatefulSetRevisions, syncRevisions } from "./revisions.js";
 import { type ReplicaCounts, completeRollingUpdate, isStatusStale, statusFields } from "./status.js";
 import { type StepFailure, statementsOf } from "./words.js";
-import type { ReconcilerDeps } from "../runtime/reconcilerdeps.js";
+import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const sets = deps.informers.informer<StatefulSet>(STATEFUL_SETS);

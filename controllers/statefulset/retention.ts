@@ -1,6 +1,6 @@
 /** The owner references of claims for persistentVolumeClaimRetentionPolicy. Source: pkg/controller/statefulset/stateful_set_utils.go. */
-import type { Gvk, KubeObject, OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from "../runtime/api.js";
-import { controllerRef } from "../runtime/podtemplate.js";
+import type { Gvk, KubeObject, OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
+import { controllerRef } from "../../client/helpers/pod-template.js";
 import { inRange, ordinalOf, STATEFUL_SET } from "./identity.js";
 
 const POD: Gvk = { apiVersion: "v1", kind: "Pod" };

@@ -1,7 +1,7 @@
 /** The revisions of the set's template. Source: pkg/controller/statefulset getStatefulSetRevisions, getPatch, ApplyRevision. */
 import { equalRevisions, type RevisionHistory, newRevision, nextRevision, sortRevisions } from "../history/history.js";
 import { dataText, patchText, templateIn } from "../history/patch.js";
-import type { ControllerRevision, PodTemplateSpec, StatefulSet } from "../runtime/api.js";
+import type { ControllerRevision, PodTemplateSpec, StatefulSet } from "../../client/api.js";
 import { type Revision, STATEFUL_SET } from "./identity.js";
 
 /** The template in a revision; the set's own when the revision has none. */

@@ -1,7 +1,7 @@
 /** What a StatefulSet reports. Source: pkg/controller/statefulset/stateful_set_control.go, stateful_set_utils.go. */
-import type { StatefulSetStatus } from "../../kinds/schema/api/apps.v1.js";
-import type { Pod, StatefulSet } from "../runtime/api.js";
-import { isPodAvailable, isPodReady, isTerminating } from "../runtime/podutil.js";
+import type { StatefulSetStatus } from "../../api/kinds/schema/api/apps.v1.js";
+import type { Pod, StatefulSet } from "../../client/api.js";
+import { isPodAvailable, isPodReady, isTerminating } from "../../client/helpers/pod-util.js";
 import { replicasOf, revisionOf } from "./identity.js";
 
 /** All counts, with zeros; `statusFields` leaves out the fields that Go leaves out. */

@@ -1,10 +1,10 @@
 /** The holds of a set as statements. Pure. */
-import type { Pod, StatefulSet } from "../runtime/api.js";
-import { isAlreadyExists, errorMessage } from "../runtime/errors.js";
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { joinPhrases, type Phrase, verbatim, say } from "../runtime/phrase.js";
-import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../runtime/podutil.js";
-import { formatNameList, explainUnavailablePods, adviceForRejectedWrite } from "../runtime/waiting.js";
+import type { Pod, StatefulSet } from "../../client/api.js";
+import { isAlreadyExists, errorMessage } from "../../client/errors.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { joinPhrases, type Phrase, verbatim, say } from "../../client/component/phrase.js";
+import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../../client/helpers/pod-util.js";
+import { formatNameList, explainUnavailablePods, adviceForRejectedWrite } from "../runtime/explanations.js";
 import { type Hold, isMissing, type StatefulSetReplica } from "./holds.js";
 import { claimNames, ordinalOf, podName, replicasOf, startOrdinal } from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";

@@ -1,10 +1,10 @@
 /** Deletes Jobs some time after they have finished. Source: pkg/controller/ttlafterfinished. */
-import { JOBS, type Job, keyOf, splitKey } from "../runtime/api.js";
-import { controllerClient } from "../runtime/context.js";
-import { isNotFound, ignoreErrors } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import { parseTime } from "../runtime/time.js";
-import type { Controller } from "../runtime/types.js";
+import { JOBS, type Job, keyOf, splitKey } from "../../client/api.js";
+import { controllerClient } from "../../client/component/context.js";
+import { isNotFound, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { parseTime } from "../../client/helpers/time.js";
+import type { Controller } from "../../client/component/types.js";
 
 /** When a Job is deleted, in milliseconds; undefined while it has not finished, has no TTL or is being deleted. */
 export function expiry(job: Job): number | undefined {

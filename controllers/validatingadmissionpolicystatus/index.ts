@@ -1,8 +1,8 @@
 import type { ResourceRef } from "../../client/client.js";
-import type { KindCatalogue } from "../../kinds/catalogue.js";
-import { isNotFound, ignoreErrors } from "../runtime/errors.js";
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { Controller, ControllerContext, RunningController } from "../runtime/types.js";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { isNotFound, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { planStatus } from "./plan.js";
 
 const POLICIES: ResourceRef = { group: "admissionregistration.k8s.io", version: "v1", resource: "validatingadmissionpolicies" };

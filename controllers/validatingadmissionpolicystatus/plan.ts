@@ -1,6 +1,6 @@
-import { typeWarnings } from "../../kinds/admissionregistration/validatingadmissionpolicy/typechecks.js";
-import type { KindCatalogue } from "../../kinds/catalogue.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { typeWarnings } from "../../api/kinds/admissionregistration/validatingadmissionpolicy/type-checks.js";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 
 /** The status to apply to a policy; undefined when its generation was checked already. Source: pkg/controller/validatingadmissionpolicystatus reconcile. */
 export function planStatus(policy: KubeObject, kinds: KindCatalogue): object | undefined {

@@ -1,5 +1,5 @@
 /** Quantities as numbers, to compare and add sizes and requests. */
-import { formatQuantity, quantityMilliValue } from "../../apimachinery/quantity.js";
+import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
 
 /** The quantity's value in units (bytes, cores), to a thousandth; 0 when absent. Admission refuses malformed quantities. */
 export function amount(quantity: string | number | undefined | null): number {

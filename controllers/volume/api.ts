@@ -1,7 +1,7 @@
 /** Common names of the volume controllers: types, resources, annotations and finalizers. */
 import type { ResourceRef } from "../../client/client.js";
-import type * as core from "../../kinds/schema/api/core.v1.js";
-import type * as storage from "../../kinds/schema/api/storage.v1.js";
+import type * as core from "../../api/kinds/schema/api/core.v1.js";
+import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
 import {
   type WithObjectMeta,
   CLAIMS,
@@ -16,8 +16,8 @@ import {
   splitKey,
   VOLUMES,
   withGvk,
-} from "../runtime/api.js";
-import { migratedDriver } from "../runtime/attachables.js";
+} from "../../client/api.js";
+import { migratedDriver } from "../../client/helpers/attachable-volumes.js";
 
 export { CLAIMS, keyOf, migratedDriver, NODES, type Node, type PersistentVolume, type PersistentVolumeClaim, PODS, type Pod, splitKey, VOLUMES };
 export type StorageClass = WithObjectMeta<storage.StorageClass>;

@@ -1,5 +1,5 @@
 /** The CSIDriver objects of the drivers behind an environment's classes. Of their fields, only attachRequired matters here. */
-import type { CSIDriver } from "../runtime/api.js";
+import type { CSIDriver } from "../../client/api.js";
 import type { ClusterEnvironment } from "./classes.js";
 
 const driver = (name: string, spec: CSIDriver["spec"]): CSIDriver => ({ apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", metadata: { name }, spec });

@@ -1,6 +1,6 @@
 /** Which volume controller handles a changed object. */
 import type { Informer } from "../../client/client.js";
-import type { WorkQueue } from "../runtime/types.js";
+import type { WorkQueue } from "../../client/component/types.js";
 import {
   CLAIM_PROTECTION,
   claimKeysOf,

@@ -3,9 +3,9 @@
  * binder/plan.ts, match.ts, driver/models.ts and protection/plan.ts decide.
  */
 
-import { createWorkQueue, stoppable } from "../runtime/queue.js";
-import type { ServedResources } from "../runtime/served.js";
-import type { Controller, ControllerContext, WorkQueue, Reconcile, RunningController, Timer } from "../runtime/types.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { ServedResources } from "../runtime/served-resources.js";
+import type { Controller, ControllerContext, WorkQueue, Reconcile, RunningController, Timer } from "../../client/component/types.js";
 import {
   ATTRIBUTES_CLASSES,
   type AttributesClass,

@@ -1,6 +1,6 @@
 /** Which volume a claim gets. Pure. Source: component-helpers storage/volume FindMatchingVolume, pkg/controller/volume/persistentvolume/index.go. */
-import { labelSelectorAsSelector } from "../../kinds/labels.js";
-import { nodeSelectorMatches } from "../runtime/nodes.js";
+import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
+import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { amount } from "./amount.js";
 import { claimClass, type Node, type PersistentVolume, type PersistentVolumeClaim, volumeClass } from "./api.js";
 

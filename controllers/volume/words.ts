@@ -1,7 +1,7 @@
 /** What claims and volumes wait for, as statements. Pure. */
-import type { NamedObject, DecisionStatement } from "../runtime/journal.js";
-import { verbatim, say } from "../runtime/phrase.js";
-import { podRef } from "../runtime/waiting.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { verbatim, say } from "../../client/component/phrase.js";
+import { podRef } from "../runtime/explanations.js";
 import { CLAIM_PROTECTION, keyOf, type PersistentVolume, type PersistentVolumeClaim, type Pod, splitKey, VOLUME_PROTECTION } from "./api.js";
 import type { ClaimAction, VolumeAction } from "./binder/plan.js";
 

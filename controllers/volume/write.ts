@@ -3,7 +3,7 @@
  * `Stale`, and the key is tried again.
  */
 import type { Client, ResourceClient } from "../../client/client.js";
-import type { KubeObject } from "../runtime/api.js";
+import type { KubeObject } from "../../client/api.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { amount } from "./amount.js";
 import {

@@ -1,6 +1,6 @@
 /** Follows what an object waits for, and what those objects wait for in turn. Pure. */
-import { type ControllerDecision, type NamedObject, isSameObject } from "../runtime/journal.js";
-import { inEnglish } from "../runtime/phrase.js";
+import { type ControllerDecision, type NamedObject, isSameObject } from "../../client/component/journal.js";
+import { inEnglish } from "../../client/component/phrase.js";
 import { chain, type DecisionChain } from "./sentence.js";
 
 /** The longest chain that is followed. */

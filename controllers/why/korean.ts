@@ -1,6 +1,6 @@
 /** Says reasons in Korean. */
-import { type Phrase, formatPhraseValue } from "../runtime/phrase.js";
-import { KOREAN } from "./koreanphrases.js";
+import { type Phrase, formatPhraseValue } from "../../client/component/phrase.js";
+import { KOREAN } from "./korean-phrases.js";
 
 /** The key of a phrase in a catalogue: `{0} is not Ready`. */
 export const templateOf = ({ english }: Phrase): string => english.map((text, i) => (i === 0 ? text : `{${i - 1}}${text}`)).join("");

@@ -1,6 +1,6 @@
 /** Decisions as text, in the language of `tell`. Pure. */
-import type { ControllerDecision, NamedObject } from "../runtime/journal.js";
-import { type Phrase, verbatim, say } from "../runtime/phrase.js";
+import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
+import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
 
 /** A decision, with the decisions of the objects that it waits for. */
 export interface DecisionChain extends ControllerDecision {

@@ -1,4 +1,4 @@
-import { parseDuration } from "../../kinds/time.js";
+import { parseDuration } from "../../api/kinds/time.js";
 import { CorefileError, type CorefileDirective } from "./directive.js";
 
 // Helpers for the setup of plugins: argument types, and errors in Caddy's words (caddyfile/dispenser.go).

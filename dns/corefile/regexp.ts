@@ -1,4 +1,4 @@
-import { POSIX } from "../../regexp/ranges.js";
+import { POSIX } from "../../api/regexp/ranges.js";
 import { CorefileError } from "./directive.js";
 
 /** A class of characters, such as `0-9A-Za-z`, from its first and last characters in turn. */

@@ -2,9 +2,9 @@
  * Decides whether a node accepts a pod that is bound to it. Pure. Sources: pkg/kubelet/lifecycle/predicate.go, pkg/scheduler/eventhandlers.go AdmissionCheck,
  * noderesources/fit.go.
  */
-import type { Node, Pod } from "../../controllers/runtime/api.js";
-import { fitsNodeAffinity, untoleratedTaint } from "../../controllers/runtime/nodes.js";
-import { quote } from "../../apimachinery/field.js";
+import type { Node, Pod } from "../../client/api.js";
+import { fitsNodeAffinity, untoleratedTaint } from "../../client/helpers/nodes.js";
+import { quote } from "../../api/machinery/field.js";
 import { allocatableOf } from "../node/status.js";
 import type { Need, NodeCapacity } from "./room.js";
 

@@ -1,5 +1,5 @@
 /** The resources that nodes have allocated to their pods. Source: pkg/kubelet/allocation/allocation_manager.go. */
-import type { Node, Pod } from "../../controllers/runtime/api.js";
+import type { Node, Pod } from "../../client/api.js";
 import { type PodRejection, refusalOf } from "./admission.js";
 import { readAllocationFromStatus, withAllocation } from "./resources.js";
 import { needOf, NodeCapacity } from "./room.js";

@@ -2,16 +2,16 @@
  * In-place resize of pods: the node first allocates the new resources, then the containers get them. Sources: pkg/kubelet/allocation/allocation_manager.go,
  * pkg/kubelet/status/status_manager.go.
  */
-import type { Pod } from "../../controllers/runtime/api.js";
-import { podCondition } from "../../controllers/runtime/podutil.js";
-import { timestamp } from "../../controllers/runtime/time.js";
-import { podRequirements } from "../../kinds/core/pod/requirements.js";
-import type { ContainerStatus, PodCondition, PodStatus, ResourceRequirements } from "../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
+import { podCondition } from "../../client/helpers/pod-util.js";
+import { timestamp } from "../../client/helpers/time.js";
+import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
+import type { ContainerStatus, PodCondition, PodStatus, ResourceRequirements } from "../../api/kinds/schema/api/core.v1.js";
 import { killing, type PodEvent } from "../events.js";
 import { atPace, type Pace } from "../pace.js";
-import type { Interrupt } from "../podworkers/interrupts.js";
-import { rememberExit } from "../runtimemanager/restarts.js";
-import { type ContainerSpec, type ContainerRuntime, type PodRuntime, stopContainer } from "../runtimemanager/runtime.js";
+import type { Interrupt } from "../pod-workers/interrupts.js";
+import { rememberExit } from "../runtime-manager/restarts.js";
+import { type ContainerSpec, type ContainerRuntime, type PodRuntime, stopContainer } from "../runtime-manager/runtime.js";
 import type { PodRejection } from "./admission.js";
 import {
   type PodAllocation,

@@ -1,8 +1,8 @@
 /** The resources that containers have, which can differ from those in the pod's spec during a resize. Pure. */
-import type { Pod } from "../../controllers/runtime/api.js";
-import { equalLists, listOf, maskList, sortedAmounts } from "../../kinds/resourcelist.js";
-import type { Container, ResourceRequirements } from "../../kinds/schema/api/core.v1.js";
-import { type PodRuntime, statusesOf } from "../runtimemanager/runtime.js";
+import type { Pod } from "../../client/api.js";
+import { equalLists, listOf, maskList, sortedAmounts } from "../../api/kinds/resource-list.js";
+import type { Container, ResourceRequirements } from "../../api/kinds/schema/api/core.v1.js";
+import { type PodRuntime, statusesOf } from "../runtime-manager/runtime.js";
 
 /** By container name; the pod-level resources have the empty name. */
 export type PodAllocation = ReadonlyMap<string, ResourceRequirements>;

@@ -1,9 +1,9 @@
 /** Free resources of a node. The sums of requests and host ports are kept up to date, so that accepting a pod never scans the others. */
-import type { Pod } from "../../controllers/runtime/api.js";
-import { podRequirements } from "../../kinds/core/pod/requirements.js";
-import { isSidecar } from "../../kinds/core/pod/visit.js";
-import { quantityMilliValue, quantityValue } from "../../apimachinery/quantity.js";
-import type { Container, PodSpec } from "../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
+import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
+import { isSidecar } from "../../api/kinds/core/pod/visit.js";
+import { quantityMilliValue, quantityValue } from "../../api/machinery/quantity.js";
+import type { Container, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
 
 /** Amounts by resource name: cpu in millicores, all else in units. */
 type ResourceTotals = Readonly<Record<string, number>>;

@@ -1,11 +1,11 @@
 /** The devices that containers get from the claims of their pod. Pure. Source: pkg/kubelet/cm/dra/manager.go. */
-import type { Node, Pod } from "../../controllers/runtime/api.js";
-import { type ResourceClaim, resolvePodClaim } from "../../controllers/runtime/resourceclaims.js";
-import { quantityValue } from "../../apimachinery/quantity.js";
-import { amountOf } from "../../kinds/resourcelist.js";
-import type { Container, ContainerStatus, PodStatus, ResourceStatus } from "../../kinds/schema/api/core.v1.js";
-import type { DeviceRequestAllocationResult } from "../../kinds/schema/api/resource.v1.js";
-import type { ContainerGPU } from "../../programs/container.js";
+import type { Node, Pod } from "../../client/api.js";
+import { type ResourceClaim, resolvePodClaim } from "../../client/helpers/resource-claims.js";
+import { quantityValue } from "../../api/machinery/quantity.js";
+import { amountOf } from "../../api/kinds/resource-list.js";
+import type { Container, ContainerStatus, PodStatus, ResourceStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { DeviceRequestAllocationResult } from "../../api/kinds/schema/api/resource.v1.js";
+import type { ContainerGPU } from "../../containers/container.js";
 import { GPU_DRIVER, MAX_GPUS, makeGPU, nodeGPUs } from "./gpus.js";
 
 /** Finds a claim in the namespace of the pod. */

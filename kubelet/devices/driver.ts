@@ -1,10 +1,10 @@
 /** The driver for simulated GPUs: publishes a ResourceSlice for each node that has some, and the class that pods ask for. */
-import { NODES, type Node } from "../../controllers/runtime/api.js";
-import { isAlreadyExists, isNotFound, ignoreErrors } from "../../controllers/runtime/errors.js";
-import { createWorkQueue, stoppable } from "../../controllers/runtime/queue.js";
-import { DEVICE_CLASSES, type DeviceClass, RESOURCE_SLICES, type ResourceSlice } from "../../controllers/runtime/resourceclaims.js";
-import type { ControllerContext, RunningController } from "../../controllers/runtime/types.js";
-import { semanticEqual } from "../../kinds/validation/equality.js";
+import { NODES, type Node } from "../../client/api.js";
+import { isAlreadyExists, isNotFound, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { DEVICE_CLASSES, type DeviceClass, RESOURCE_SLICES, type ResourceSlice } from "../../client/helpers/resource-claims.js";
+import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { isStopped } from "../node/status.js";
 import { GPU_CLASS, GPU_DRIVER, gpuSlice, nodeGPUs, sliceName } from "./gpus.js";
 

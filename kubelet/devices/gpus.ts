@@ -1,8 +1,8 @@
 /** The GPUs that a node has in the simulation, and how a driver publishes them. Pure. The attributes are those of kubernetes-sigs/dra-example-driver. */
 import { createHash } from "node:crypto";
-import type { Node } from "../../controllers/runtime/api.js";
-import type { DeviceClass, ResourceSlice } from "../../controllers/runtime/resourceclaims.js";
-import type { ContainerGPU } from "../../programs/container.js";
+import type { Node } from "../../client/api.js";
+import type { DeviceClass, ResourceSlice } from "../../client/helpers/resource-claims.js";
+import type { ContainerGPU } from "../../containers/container.js";
 
 export const GPU_DRIVER = "gpu.mockube.dev";
 /** Annotation of a Node: how many GPUs it has, and which: `4`, `8 NVIDIA H100 80GB HBM3`. */

@@ -1,8 +1,8 @@
 /** Pods whose claims are not reserved for them do not start. Source: pkg/kubelet/cm/dra/manager.go prepareResources, kuberuntime_manager.go SyncPod. */
-import type { Pod } from "../../controllers/runtime/api.js";
-import { isClaimForPod, resolvePodClaim } from "../../controllers/runtime/resourceclaims.js";
+import type { Pod } from "../../client/api.js";
+import { isClaimForPod, resolvePodClaim } from "../../client/helpers/resource-claims.js";
 import { AT_ONCE } from "../pace.js";
-import type { PodStage } from "../podworkers/stages.js";
+import type { PodStage } from "../pod-workers/stages.js";
 import type { ClaimLookup } from "./claimed.js";
 
 /** How long the kubelet waits after a failure: backOffPeriod in pod_workers.go. */

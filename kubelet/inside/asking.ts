@@ -1,11 +1,11 @@
 /** Sends a probe to the program of a container. Source: pkg/kubelet/prober/prober.go runProbe, with pkg/probe. */
-import type { Clock } from "../../controllers/runtime/types.js";
-import { NEWEST } from "../../kinds/releases/index.js";
-import type { RunningContainer, Containers } from "../../programs/container.js";
+import type { Clock } from "../../client/component/types.js";
+import { NEWEST } from "../../api/kinds/releases/index.js";
+import type { RunningContainer, Containers } from "../../containers/container.js";
 import { notExecutable } from "../course.js";
 import { execID } from "../identity.js";
 import { portOf, refusal } from "../ports.js";
-import type { Probe, ContainerSpec as Spec } from "../runtimemanager/runtime.js";
+import type { Probe, ContainerSpec as Spec } from "../runtime-manager/runtime.js";
 import { isUnknownCommand, NOT_FOUND, run } from "./exec.js";
 import { gatewayOf, get, NotTls, type ProbeResponse } from "./http.js";
 

@@ -1,9 +1,9 @@
 /** Runs commands in a container for probes and hooks. */
 import { Writable } from "node:stream";
-import type { Clock } from "../../controllers/runtime/types.js";
-import type { RunningContainer, Containers } from "../../programs/container.js";
+import type { Clock } from "../../client/component/types.js";
+import type { RunningContainer, Containers } from "../../containers/container.js";
 import { heldImage } from "../identity.js";
-import type { ContainerSpec as Spec } from "../runtimemanager/runtime.js";
+import type { ContainerSpec as Spec } from "../runtime-manager/runtime.js";
 
 /** The exit code of a shell that does not find the command. */
 export const NOT_FOUND = 127;

@@ -1,4 +1,4 @@
-/** The folders of pods and nodes, below the state folder. Containers create them (programs/files); this file removes them. */
+/** The folders of pods and nodes, below the state folder. Containers create them (containers/files); this file removes them. */
 import { existsSync, lstatSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -75,7 +75,7 @@ export function createFolders(state: string): Folders {
       rmSync(gone, { recursive: true, force: true });
       renameSync(folder, gone);
       sweep(gone);
-      // the owners of the files in it (programs/files/disk.ts)
+      // the owners of the files in it (containers/files/disk.ts)
       rmSync(join(state, `${of}s`, `.${name}.owners`), { force: true });
     },
   };

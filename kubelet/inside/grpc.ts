@@ -1,7 +1,7 @@
 /** The kubelet's client for gRPC's health protocol. Source: pkg/probe/grpc, grpc's health.proto. */
 import { connect } from "node:http2";
 import type { Duplex } from "node:stream";
-import { NEWEST } from "../../kinds/releases/index.js";
+import { NEWEST } from "../../api/kinds/releases/index.js";
 import type { ProbeResult } from "./asking.js";
 
 const CHECK = "/grpc.health.v1.Health/Check";

@@ -1,11 +1,11 @@
 /** Runs the postStart and preStop hooks of containers. Source: pkg/kubelet/lifecycle/handlers.go. */
-import type { Clock } from "../../controllers/runtime/types.js";
-import { NEWEST } from "../../kinds/releases/index.js";
-import type { LifecycleHandler } from "../../kinds/schema/api/core.v1.js";
-import type { Containers } from "../../programs/container.js";
+import type { Clock } from "../../client/component/types.js";
+import { NEWEST } from "../../api/kinds/releases/index.js";
+import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
+import type { Containers } from "../../containers/container.js";
 import { type PodEvent, withoutTls } from "../events.js";
 import { portOf } from "../ports.js";
-import type { ContainerRuntime } from "../runtimemanager/runtime.js";
+import type { ContainerRuntime } from "../runtime-manager/runtime.js";
 import { isUnknownCommand, NOT_FOUND, run } from "./exec.js";
 import { get, NotTls, type ProbeRequest } from "./http.js";
 

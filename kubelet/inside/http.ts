@@ -2,7 +2,7 @@
 import { request } from "node:http";
 import type { Duplex } from "node:stream";
 import { connect as connectTls } from "node:tls";
-import type { Containers } from "../../programs/container.js";
+import type { Containers } from "../../containers/container.js";
 
 export interface ProbeRequest {
   /** Uses TLS. The kubelet does not verify the certificate. */

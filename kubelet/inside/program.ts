@@ -1,6 +1,6 @@
 /** The program of one container. Until a client needs it, it is only this small object, as there can be thousands. */
-import type { RunningContainer, StandIn } from "../../programs/container.js";
-import { type ContainerRuntime, NOT_STARTED, type PodRuntime, START_ERROR } from "../runtimemanager/runtime.js";
+import type { RunningContainer, StandIn } from "../../containers/container.js";
+import { type ContainerRuntime, NOT_STARTED, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
 import type { StartSnapshot } from "./recipe/start.js";
 import type { RuntimeHelper } from "./surroundings.js";
 import type { ContainerAttempt, InsideOptions, LogWriter } from "./types.js";

@@ -1,7 +1,7 @@
 /** Finds servers that want the same port: only the first one gets it, so both have to run before a client looks. */
-import type { Containers } from "../../programs/container.js";
+import type { Containers } from "../../containers/container.js";
 import { heldImage } from "../identity.js";
-import type { ContainerRuntime, PodRuntime } from "../runtimemanager/runtime.js";
+import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 
 interface RivalSearch {
   readonly containers: Pick<Containers, "portsOf">;

@@ -1,15 +1,15 @@
 /** Runs the programs of the containers on all nodes. Programs that only wait start when a client looks into their container. */
-import type { Pod } from "../../controllers/runtime/api.js";
-import type { Clock } from "../../controllers/runtime/types.js";
-import type { LifecycleHandler } from "../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
+import type { Clock } from "../../client/component/types.js";
+import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import { FOR_EVER, KILLED, notStartable } from "../course.js";
 import type { PodEvent } from "../events.js";
 import { portOf } from "../ports.js";
-import { allOf, type ContainerRuntime, type PodRuntime, PROBES, type Probe } from "../runtimemanager/runtime.js";
+import { allOf, type ContainerRuntime, type PodRuntime, PROBES, type Probe } from "../runtime-manager/runtime.js";
 import { type ProbeResult, ask } from "./asking.js";
 import { runHook } from "./hooks.js";
-import { foreignFolders, runsToCompletion, classifyContainer } from "./nature.js";
-import { atMost, PodWork } from "./podwork.js";
+import { foreignFolders, runsToCompletion, classifyContainer } from "./classify.js";
+import { atMost, PodWork } from "./pod-work.js";
 import { ContainerProgram, type Keeper } from "./program.js";
 import { rivalsOf } from "./rivals.js";
 import { createStopper } from "./stopping.js";

@@ -1,11 +1,11 @@
 /** Stops the programs of containers. Source: kuberuntime_container.go killContainer. */
-import type { Clock } from "../../controllers/runtime/types.js";
-import type { LifecycleHandler } from "../../kinds/schema/api/core.v1.js";
+import type { Clock } from "../../client/component/types.js";
+import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import { endsWell } from "../command.js";
 import { KILLED } from "../course.js";
 import { hookFailed, type PodEvent } from "../events.js";
-import type { ContainerRuntime, PodRuntime } from "../runtimemanager/runtime.js";
-import type { PodWork } from "./podwork.js";
+import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
+import type { PodWork } from "./pod-work.js";
 
 interface StopperOptions {
   readonly clock: Clock;

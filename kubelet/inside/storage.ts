@@ -1,10 +1,10 @@
 /** How much of its node's disk a pod uses, and its limits. Source: pkg/kubelet/eviction/eviction_manager.go localStorageEviction. */
-import type { Pod } from "../../controllers/runtime/api.js";
-import { podRequirements } from "../../kinds/core/pod/requirements.js";
-import { quote } from "../../apimachinery/field.js";
-import { canonicalQuantity, quantityValue } from "../../apimachinery/quantity.js";
-import type { Container, PodSpec, Volume } from "../../kinds/schema/api/core.v1.js";
-import { allOf, type PodRuntime } from "../runtimemanager/runtime.js";
+import type { Pod } from "../../client/api.js";
+import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
+import { quote } from "../../api/machinery/field.js";
+import { canonicalQuantity, quantityValue } from "../../api/machinery/quantity.js";
+import type { Container, PodSpec, Volume } from "../../api/kinds/schema/api/core.v1.js";
+import { allOf, type PodRuntime } from "../runtime-manager/runtime.js";
 import { emptyDirFolder } from "./recipe/folders.js";
 import type { InsideOptions, KubeletEnvironment } from "./types.js";
 

@@ -1,18 +1,18 @@
 /** What a pod's containers can learn about the cluster, read from the kubelet's informers. */
 
 import { CHANGES_ONLY } from "../../client/client.js";
-import { CLAIMS, NODES, type Node, type PersistentVolume, type PersistentVolumeClaim, PODS, type Pod, VOLUMES } from "../../controllers/runtime/api.js";
-import { RESOURCE_CLAIMS, type ResourceClaim } from "../../controllers/runtime/resourceclaims.js";
-import type { ControllerContext } from "../../controllers/runtime/types.js";
-import type { Containers } from "../../programs/container.js";
+import { CLAIMS, NODES, type Node, type PersistentVolume, type PersistentVolumeClaim, PODS, type Pod, VOLUMES } from "../../client/api.js";
+import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
+import type { ControllerContext } from "../../client/component/types.js";
+import type { Containers } from "../../containers/container.js";
 import type { ConfigKind, ConfigObject } from "../config.js";
 import { type StoredService, servicesIn } from "../endpoints.js";
-import type { RuntimeManagerOptions } from "../runtimemanager/index.js";
-import type { ContainerRuntime, PodRuntime } from "../runtimemanager/runtime.js";
-import { lastSync } from "./confighistory.js";
-import { validateContainerStart } from "./recipe/fault.js";
+import type { RuntimeManagerOptions } from "../runtime-manager/index.js";
+import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
+import { lastSync } from "./config-history.js";
+import { validateContainerStart } from "./recipe/validate.js";
 import { recipeOf } from "./recipe/index.js";
-import { validateMountpoints, notMounted } from "./recipe/mountpoint.js";
+import { validateMountpoints, notMounted } from "./recipe/mount-point.js";
 import { type StartSnapshot, takeStartSnapshot } from "./recipe/start.js";
 import { createPodTokens } from "./tokens.js";
 import type { KubeletEnvironment, Recipe, PodEnvironment } from "./types.js";

@@ -1,5 +1,5 @@
 /** The service account tokens in pods' volumes. A token is issued when a container reads it. Source: pkg/kubelet/token/token_manager.go. */
-import type { Pod } from "../../controllers/runtime/api.js";
+import type { Pod } from "../../client/api.js";
 
 /** Issues a token for a pod; undefined where the pod or its service account is gone. */
 export type IssueToken = (pod: Pod, audience: string | undefined, seconds: number) => string | undefined;

@@ -1,7 +1,7 @@
 /** Types that are shared by the parts of the kubelet that run programs. */
-import type { Node, PersistentVolume, Pod } from "../../controllers/runtime/api.js";
-import type { Container } from "../../kinds/schema/api/core.v1.js";
-import type { RunningContainer, ContainerConfig, Containers, Sink, StandIn } from "../../programs/container.js";
+import type { Node, PersistentVolume, Pod } from "../../client/api.js";
+import type { Container } from "../../api/kinds/schema/api/core.v1.js";
+import type { RunningContainer, ContainerConfig, Containers, Sink, StandIn } from "../../containers/container.js";
 import type { Lookup } from "../config.js";
 import type { ClaimLookup } from "../devices/claimed.js";
 import type { StoredService } from "../endpoints.js";

@@ -1,7 +1,7 @@
 /** Access to containers, for clients of the API and for other containers. */
-import type { RunningContainer } from "../../programs/container.js";
-import { allOf, type ContainerRuntime, type PodRuntime } from "../runtimemanager/runtime.js";
-import { atMost } from "./podwork.js";
+import type { RunningContainer } from "../../containers/container.js";
+import { allOf, type ContainerRuntime, type PodRuntime } from "../runtime-manager/runtime.js";
+import { atMost } from "./pod-work.js";
 import type { ContainerProgram } from "./program.js";
 import type { ContainerAccess } from "./types.js";
 

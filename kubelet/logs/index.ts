@@ -1,8 +1,8 @@
 /** Container logs on disk, below the state folder. */
 import { readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
-import type { PodLogOptions } from "../../kinds/schema/api/core.v1.js";
-import type { Sink } from "../../programs/container.js";
+import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
+import type { Sink } from "../../containers/container.js";
 import type { ContainerAttempt, LogWriter } from "../inside/types.js";
 import { LogFollower } from "./follower.js";
 import { createFilter, Splitter, type OutputName, stampOf } from "./lines.js";

@@ -1,16 +1,16 @@
 /** Registers nodes and keeps them Ready. Source: pkg/kubelet/kubelet_node_status.go. */
 import { createHash } from "node:crypto";
-import { NODES, type Node } from "../../controllers/runtime/api.js";
-import { isNodeReady } from "../../controllers/runtime/nodes.js";
-import { createWorkQueue } from "../../controllers/runtime/queue.js";
-import { timestamp } from "../../controllers/runtime/time.js";
-import type { ControllerContext, RunningController } from "../../controllers/runtime/types.js";
+import { NODES, type Node } from "../../client/api.js";
+import { isNodeReady } from "../../client/helpers/nodes.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { ControllerContext, RunningController } from "../../client/component/types.js";
 import { internalAddress } from "../addresses.js";
 import type { AddressAllocator } from "../network.js";
 import { gatewayOf } from "../inside/http.js";
-import { clientAs, ignoreGone } from "../nodeclients.js";
-import { PerNode } from "../pernode.js";
-import type { Release } from "../../kinds/releases/index.js";
+import { clientAs, ignoreGone } from "../node-clients.js";
+import { PerNode } from "../per-node.js";
+import type { Release } from "../../api/kinds/releases/index.js";
 import { runLeases } from "./lease.js";
 import { changedAllocatable, isGivenUp, isStopped, isUnderPressure, type KubeletPlace, needsStatus, nodeRef, nodeStatus } from "./status.js";
 

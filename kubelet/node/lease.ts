@@ -1,17 +1,17 @@
 /**
- * Renews the Leases by which clients know that nodes are alive, when a client looks at them (controllers/runtime/heartbeats.ts). Source:
+ * Renews the Leases by which clients know that nodes are alive, when a client looks at them (client/component/heartbeats.ts). Source:
  * component-helpers/apimachinery/lease/controller.go.
  */
 import type { Informer, ResourceRef } from "../../client/client.js";
-import type { WithObjectMeta, Node } from "../../controllers/runtime/api.js";
-import { isAlreadyExists, isForbidden, isNotFound, errorMessage } from "../../controllers/runtime/errors.js";
-import { isNodeReady } from "../../controllers/runtime/nodes.js";
-import { createWorkQueue } from "../../controllers/runtime/queue.js";
-import { microTimestamp } from "../../controllers/runtime/time.js";
-import type { ControllerContext, RunningController, Timer } from "../../controllers/runtime/types.js";
-import type * as coordination from "../../kinds/schema/api/coordination.v1.js";
-import { clientAs } from "../nodeclients.js";
-import { PerNode } from "../pernode.js";
+import type { WithObjectMeta, Node } from "../../client/api.js";
+import { isAlreadyExists, isForbidden, isNotFound, errorMessage } from "../../client/errors.js";
+import { isNodeReady } from "../../client/helpers/nodes.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
+import { microTimestamp } from "../../client/helpers/time.js";
+import type { ControllerContext, RunningController, Timer } from "../../client/component/types.js";
+import type * as coordination from "../../api/kinds/schema/api/coordination.v1.js";
+import { clientAs } from "../node-clients.js";
+import { PerNode } from "../per-node.js";
 import { isStopped } from "./status.js";
 
 export type NodeLease = WithObjectMeta<coordination.Lease>;

@@ -1,9 +1,9 @@
 /** Node objects for simulated nodes: those of a new cluster, and those that are added later. */
-import type { Node } from "../../controllers/runtime/api.js";
-import { CONTROLLER_MANAGED_ATTACH_ANNOTATION } from "../../controllers/runtime/attachables.js";
-import type { Taint } from "../../kinds/schema/api/core.v1.js";
+import type { Node } from "../../client/api.js";
+import { CONTROLLER_MANAGED_ATTACH_ANNOTATION } from "../../client/helpers/attachable-volumes.js";
+import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 import { createSubnets } from "../subnets.js";
-import { BETA_REGION, BETA_ZONE, HOSTNAME, REGION, ZONE } from "../../kinds/core/node/labels.js";
+import { BETA_REGION, BETA_ZONE, HOSTNAME, REGION, ZONE } from "../../api/kinds/core/node/labels.js";
 import { DEFAULT_CAPACITY } from "./status.js";
 
 /** What nodes of one pool have in common. */

@@ -1,8 +1,8 @@
-import { NODES, type Node } from "../../controllers/runtime/api.js";
-import { createWorkQueue } from "../../controllers/runtime/queue.js";
-import { timestamp } from "../../controllers/runtime/time.js";
-import type { ControllerContext, RunningController } from "../../controllers/runtime/types.js";
-import { clientAs, ignoreGone } from "../nodeclients.js";
+import { NODES, type Node } from "../../client/api.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { clientAs, ignoreGone } from "../node-clients.js";
 import { isStopped, isUnderPressure, nodeRef, withPressure } from "./status.js";
 
 /** How long a node reports memory pressure after its last eviction: the default of evictionPressureTransitionPeriod. */

@@ -1,10 +1,10 @@
-import type { Node } from "../../controllers/runtime/api.js";
-import { isNodeReady, readyCondition } from "../../controllers/runtime/nodes.js";
-import { isExtendedResource } from "../../kinds/core/pod/resources.js";
-import type { KubeObject } from "../../kinds/object.js";
-import type { NodeAddress, NodeCondition, NodeStatus } from "../../kinds/schema/api/core.v1.js";
-import { findRelease, lacks, NEWEST, type Release } from "../../kinds/releases/index.js";
-import { HOSTNAME } from "../../kinds/core/node/labels.js";
+import type { Node } from "../../client/api.js";
+import { isNodeReady, readyCondition } from "../../client/helpers/nodes.js";
+import { isExtendedResource } from "../../api/kinds/core/pod/resources.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { NodeAddress, NodeCondition, NodeStatus } from "../../api/kinds/schema/api/core.v1.js";
+import { findRelease, lacks, NEWEST, type Release } from "../../api/kinds/releases/index.js";
+import { HOSTNAME } from "../../api/kinds/core/node/labels.js";
 
 /** The node as its kubelet's Events refer to it. The kubelet uses the name as uid: nodeRef in pkg/kubelet/kubelet.go. */
 export const nodeRef = (name: string): KubeObject => ({ apiVersion: "v1", kind: "Node", metadata: { name, uid: name } });

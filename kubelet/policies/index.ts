@@ -1,9 +1,9 @@
 /** Applies NetworkPolicies to connections between pods, and remembers the blocked ones, so that it can explain them. */
 import type { Informers, ResourceRef } from "../../client/client.js";
-import type { Pod } from "../../controllers/runtime/api.js";
-import type { DecisionJournal, NamedObject, DecisionStatement } from "../../controllers/runtime/journal.js";
-import { type Phrase, verbatim, say } from "../../controllers/runtime/phrase.js";
-import type { Place } from "../../programs/container.js";
+import type { Pod } from "../../client/api.js";
+import type { DecisionJournal, NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
+import type { Place } from "../../containers/container.js";
 import { type Addresses, internalAddress } from "../addresses.js";
 import { type NetworkPolicy, type PolicyPeer, type PolicedPod, type PolicyProtocol, type Stopped, findBlockingPolicy } from "./plan.js";
 

@@ -1,7 +1,7 @@
 /** Decides which connections NetworkPolicies allow. Pure. Source: staging/src/k8s.io/api/networking/v1/types.go, whose comments are the specification. */
-import type { WithObjectMeta } from "../../controllers/runtime/api.js";
-import { matchesLabelSelector } from "../../kinds/labels.js";
-import type * as networking from "../../kinds/schema/api/networking.v1.js";
+import type { WithObjectMeta } from "../../client/api.js";
+import { matchesLabelSelector } from "../../api/kinds/labels.js";
+import type * as networking from "../../api/kinds/schema/api/networking.v1.js";
 import { isWithin } from "../addresses.js";
 
 export type PolicyProtocol = "TCP" | "UDP" | "SCTP";

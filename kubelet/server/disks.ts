@@ -1,8 +1,8 @@
 /** Adds to `/stats/summary` what pods have on their node's disk. Source: pkg/kubelet/stats/helper.go calcEphemeralStorage. */
-import { quantityValue } from "../../apimachinery/quantity.js";
-import type { Pod } from "../../controllers/runtime/api.js";
+import { quantityValue } from "../../api/machinery/quantity.js";
+import type { Pod } from "../../client/api.js";
 import { isOnDisk } from "../inside/storage.js";
-import { statusesOf } from "../runtimemanager/runtime.js";
+import { statusesOf } from "../runtime-manager/runtime.js";
 import type { KubeletHost } from "./host.js";
 import type { Summary } from "./summary.js";
 

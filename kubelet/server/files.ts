@@ -1,6 +1,6 @@
 /** Serves `/logs/`: the container logs in the node's /var/log. Sources: pkg/kubelet ServeLogs, net/http FileServer. */
-import type { Pod } from "../../controllers/runtime/api.js";
-import type { ContainerStatus } from "../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
+import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { LogChunks } from "../logs/index.js";
 import type { KubeletHost } from "./host.js";
 

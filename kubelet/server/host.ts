@@ -1,10 +1,10 @@
-import type { Node, Pod } from "../../controllers/runtime/api.js";
-import type { Clock } from "../../controllers/runtime/types.js";
-import type { PodLogOptions } from "../../kinds/schema/api/core.v1.js";
+import type { Node, Pod } from "../../client/api.js";
+import type { Clock } from "../../client/component/types.js";
+import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import type { ContainerAttempt } from "../inside/types.js";
 import type { LogChunks } from "../logs/index.js";
 import type { ContainerKey } from "../serving.js";
-import type { TerminationCounts } from "../statusmanager/terminations.js";
+import type { TerminationCounts } from "../status-manager/terminations.js";
 import type { Usages } from "../usage.js";
 
 /** What the HTTP server of a kubelet knows of its node. */

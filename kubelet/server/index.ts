@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { LogChunks } from "../logs/index.js";
 import { configOf } from "./config.js";
-import { containerLog, ContainerLogError } from "./containerlogs.js";
+import { containerLog, ContainerLogError } from "./container-logs.js";
 import { findLog } from "./files.js";
 import type { KubeletHost } from "./host.js";
 import { podsText, runningPodsText } from "./lists.js";

@@ -1,5 +1,5 @@
 /** Serves `/pods` and `/runningpods/`. Source: pkg/kubelet/server encodePods. */
-import type { Pod } from "../../controllers/runtime/api.js";
+import type { Pod } from "../../client/api.js";
 import { usageOfContainers } from "../usage.js";
 
 const listOf = (items: readonly object[]): string => `${JSON.stringify({ kind: "PodList", apiVersion: "v1", metadata: {}, items })}\n`;

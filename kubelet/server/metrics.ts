@@ -1,7 +1,7 @@
 /** The metrics of a kubelet for Prometheus. Sources: pkg/kubelet/metrics, its collectors/resource_metrics.go, cadvisor's metrics/prometheus.go. */
-import type { Pod } from "../../controllers/runtime/api.js";
-import { type MetricFamily, formatMetrics } from "../../kinds/prometheus.js";
-import { quantityValue } from "../../apimachinery/quantity.js";
+import type { Pod } from "../../client/api.js";
+import { type MetricFamily, formatMetrics } from "../../api/kinds/prometheus.js";
+import { quantityValue } from "../../api/machinery/quantity.js";
 import type { KubeletHost } from "./host.js";
 import { type Summary, summaryOf } from "./summary.js";
 import type { VolumeStats } from "./volumes.js";

@@ -1,8 +1,8 @@
 /** Serves `/stats/summary`: the resource usage of a node and its pods. Source: k8s.io/kubelet/pkg/apis/stats/v1alpha1. */
-import type { Pod } from "../../controllers/runtime/api.js";
-import { quantityValue } from "../../apimachinery/quantity.js";
-import { formatTime } from "../../kinds/time.js";
-import { statusesOf } from "../runtimemanager/runtime.js";
+import type { Pod } from "../../client/api.js";
+import { quantityValue } from "../../api/machinery/quantity.js";
+import { formatTime } from "../../api/kinds/time.js";
+import { statusesOf } from "../runtime-manager/runtime.js";
 import { sumOfUsage, type ComputeUsage } from "../usage.js";
 import type { KubeletHost } from "./host.js";
 import { type VolumeStats, volumesOf } from "./volumes.js";

@@ -1,6 +1,6 @@
 /** The usage of the volumes of claims. Source: pkg/kubelet/server/stats parsePodVolumeStats, with pkg/kubelet/metrics/collectors/volume_stats.go. */
-import type { Pod } from "../../controllers/runtime/api.js";
-import { claimOf } from "../volumemanager/volumes.js";
+import type { Pod } from "../../client/api.js";
+import { claimOf } from "../volume-manager/volumes.js";
 import type { KubeletHost } from "./host.js";
 
 export interface VolumeStats {

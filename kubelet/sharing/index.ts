@@ -3,11 +3,11 @@
  * which the others count it. A node whose Lease has expired is taken over.
  */
 import type { Informers, ResourceClient } from "../../client/client.js";
-import { createLimiter } from "../../client/turns.js";
-import { NODES, type Node } from "../../controllers/runtime/api.js";
-import { forEachConcurrently } from "../../controllers/runtime/atonce.js";
-import { isConflict, isNotFound, errorMessage, ignoreErrors } from "../../controllers/runtime/errors.js";
-import type { Clock, Logger } from "../../controllers/runtime/types.js";
+import { createLimiter } from "../../client/limiter.js";
+import { NODES, type Node } from "../../client/api.js";
+import { forEachConcurrently } from "../../client/concurrently.js";
+import { isConflict, isNotFound, errorMessage, ignoreErrors } from "../../client/errors.js";
+import type { Clock, Logger } from "../../client/component/types.js";
 import { LEASE_NAMESPACE, LEASES, type NodeLease } from "../node/lease.js";
 import { isStopped } from "../node/status.js";
 import { Expiry } from "./expiry.js";

@@ -1,8 +1,8 @@
 /** The Leases of nodes, as one process writes them. Several processes may try at the same time, and one of them succeeds. */
 import type { Informer, ResourceClient } from "../../client/client.js";
-import type { Node } from "../../controllers/runtime/api.js";
-import { isAlreadyExists, isConflict, isNotFound, ignoreErrors } from "../../controllers/runtime/errors.js";
-import { microTimestamp } from "../../controllers/runtime/time.js";
+import type { Node } from "../../client/api.js";
+import { isAlreadyExists, isConflict, isNotFound, ignoreErrors } from "../../client/errors.js";
+import { microTimestamp } from "../../client/helpers/time.js";
 import { LEASE_NAMESPACE, LEASE_SECONDS, type NodeLease } from "../node/lease.js";
 
 interface LeaseWriterOptions {

@@ -1,5 +1,5 @@
-import { errorMessage } from "../../controllers/runtime/errors.js";
-import type { Clock, Logger, Timer } from "../../controllers/runtime/types.js";
+import { errorMessage } from "../../client/errors.js";
+import type { Clock, Logger, Timer } from "../../client/component/types.js";
 
 /** Work that is done now and again, never twice at a time. */
 export interface RepeatingWork {

@@ -24,7 +24,7 @@ const noCluster = "/dev/null/none-because-no-test-with-a-cluster-runs"
 
 var (
 	files = []string{"KUBECONFIG", "KUBE_CONFIG_PATH"}
-	// elsewhere come before KUBECONFIG, or stand in for it: in a pod, with Java, Helm and Terraform. cluster/environment.ts has the same.
+	// elsewhere come before KUBECONFIG, or stand in for it: in a pod, with Java, Helm and Terraform. cluster/identity/environment.ts has the same.
 	elsewhere = []string{
 		"KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT", "KUBERNETES_MASTER",
 		"HELM_KUBEAPISERVER", "HELM_KUBECONTEXT",

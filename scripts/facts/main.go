@@ -1,7 +1,7 @@
 // Command facts prints what mockube needs to know about the structure of all served API types, as one JSON document.
 //
 // It combines two sources: reflection on the Go structs (field order and the json, protobuf, patchStrategy and patchMergeKey tags) and the generated OpenAPI
-// definitions (required, enum, format, default, list and map types). kinds/schema/types.ts describes the output.
+// definitions (required, enum, format, default, list and map types). api/kinds/schema/types.ts describes the output.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Writes kinds/rbac/policy/table.ts from the output of ./policy on stdin. kinds/rbac/policy/parse.ts reads the table and explains its lines.
+// Writes api/kinds/rbac/policy/table.ts from the output of ./policy on stdin. api/kinds/rbac/policy/parse.ts reads the table and explains its lines.
 import { readFileSync, writeFileSync } from "node:fs";
 
 const policy = JSON.parse(readFileSync(0, "utf8"));
@@ -59,4 +59,4 @@ export const BINDINGS = \`
 ${bindings.join("\n")}
 \`;
 `;
-writeFileSync(new URL("../../kinds/rbac/policy/table.ts", import.meta.url), text);
+writeFileSync(new URL("../../api/kinds/rbac/policy/table.ts", import.meta.url), text);

@@ -1,8 +1,8 @@
-// Writes kinds/schema/api/<group>.<version>.ts from kinds/schema/facts.json: one interface for each struct, with the fields in Go's order.
+// Writes api/kinds/schema/api/<group>.<version>.ts from api/kinds/schema/facts.json: one interface for each struct, with the fields in Go's order.
 // Run: node scripts/facts/types.mjs
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 
-const schema = new URL("../../kinds/schema/", import.meta.url);
+const schema = new URL("../../api/kinds/schema/", import.meta.url);
 const out = new URL("api/", schema);
 const { structs, version } = JSON.parse(readFileSync(new URL("facts.json", schema), "utf8"));
 

@@ -1,5 +1,5 @@
-import { kindNamed } from "../../kinds/resourcename.js";
-import { KINDS } from "../../kinds/registry.js";
+import { kindNamed } from "../../api/kinds/resource-name.js";
+import { KINDS } from "../../api/kinds/registry.js";
 
 /** `io.k8s.api.core.v1.Pod` → file `core.v1`, type `Pod`. */
 function place(name: string): { readonly file: string; readonly alias: string; readonly type: string } {
@@ -9,7 +9,7 @@ function place(name: string): { readonly file: string; readonly alias: string; r
   return { file, alias: file.replace(/\.(\w)/g, (_, first: string) => first.toUpperCase()), type };
 }
 
-/** The text of cluster/calls/words.ts: the types of objects by the names that kubectl accepts. */
+/** The text of cluster/calls/kinds-by-name.ts: the types of objects by the names that kubectl accepts. */
 export function wordsText(): string {
   const words = new Set(KINDS.flatMap(({ resource, singular, shortNames = [] }) => [resource, singular, ...shortNames]));
   const imports = new Map<string, string>();

@@ -2,7 +2,7 @@
  * The servers behind aggregated APIs: how to connect to them, and how the API server authenticates itself and its users. Source: kube-aggregator
  * BuildTransportConfig.
  */
-import type { APIServiceSpec } from "../../kinds/schema/api/apiregistration.v1.js";
+import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import type { StoreView } from "../../storage/store.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { ProxyDialError, type ProxyTransport } from "../proxy/exchange.js";

@@ -1,13 +1,13 @@
 /** Aggregated APIs: their requests are passed to a service. Sources: kube-aggregator pkg/apiserver handler_proxy.go, pkg/controllers/status/remote. */
 import type { FastifyReply, FastifyRequest } from "fastify";
-import type { AggregatedQuestion } from "../../kinds/apiregistration/question.js";
-import { apiService } from "../../kinds/apiregistration/apiservice/index.js";
-import { storageKey, storagePrefix } from "../../kinds/kind.js";
-import type { APIServiceSpec, APIServiceStatus } from "../../kinds/schema/api/apiregistration.v1.js";
-import { escapePath } from "../../apimachinery/url.js";
+import type { AggregatedQuestion } from "../../api/kinds/apiregistration/question.js";
+import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js";
+import { storageKey, storagePrefix } from "../../api/kinds/kind.js";
+import type { APIServiceSpec, APIServiceStatus } from "../../api/kinds/schema/api/apiregistration.v1.js";
+import { escapePath } from "../../api/machinery/url.js";
 import type { StoreView } from "../../storage/store.js";
 import { ApiError } from "../errors.js";
-import { sendPlainText } from "../http/plain.js";
+import { sendPlainText } from "../http/plain-text.js";
 import { getUpgradeConnection } from "../http/upgrade.js";
 import { decodeEntry } from "../pipeline/objects.js";
 import type { UserInfo } from "../pipeline/types.js";
@@ -18,13 +18,13 @@ import { WebhookConfigError } from "../webhooks/errors.js";
 import { findServiceProgram, type ServiceRouting, resolveService } from "../webhooks/services.js";
 import { type BackendResolver, createBackendResolver, type Identity } from "./backends.js";
 import { type DiscoveredVersion, discover } from "./discovery.js";
-import { type AggregatedOpenApi, downloadOpenApi } from "./documents.js";
-import { deleteNamespaceContent, type RemainingContent } from "./emptying.js";
+import { type AggregatedOpenApi, downloadOpenApi } from "./openapi.js";
+import { deleteNamespaceContent, type RemainingContent } from "./namespace-deletion.js";
 import { responseErrorText } from "../webhooks/status.js";
 import { type AggregatedResponse, get } from "./request.js";
 
 export type { DiscoveredVersion } from "./discovery.js";
-export type { AggregatedOpenApi } from "./documents.js";
+export type { AggregatedOpenApi } from "./openapi.js";
 
 /** The user name of the API server's own requests. */
 const AGGREGATOR_USER: UserInfo = { name: "system:kube-aggregator", groups: ["system:masters"] };

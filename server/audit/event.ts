@@ -1,8 +1,8 @@
-import { escaped, goJson } from "../../apimachinery/gojson.js";
-import { exactText } from "../../apimachinery/exact.js";
-import { quote } from "../../apimachinery/field.js";
-import type { Event } from "../../kinds/schema/api/audit.v1.js";
-import type { UserInfo as AuditUser } from "../../kinds/schema/api/authentication.v1.js";
+import { escaped, goJson } from "../../api/machinery/go-json.js";
+import { exactText } from "../../api/machinery/exact.js";
+import { quote } from "../../api/machinery/field.js";
+import type { Event } from "../../api/kinds/schema/api/audit.v1.js";
+import type { UserInfo as AuditUser } from "../../api/kinds/schema/api/authentication.v1.js";
 import { parseExactly } from "../codec/json.js";
 import type { UserInfo } from "../pipeline/types.js";
 import type { AuditStage } from "./policy.js";

@@ -1,13 +1,13 @@
 /** The audit log: a policy selects requests, and listeners get their events. */
 import type { AuditRecord } from "./event.js";
 import { type AuditPolicy, createPolicyEvaluator } from "./policy.js";
-import type { AuditSink } from "./recording.js";
+import type { AuditSink } from "./recorder.js";
 
-export { AuditBroadcaster, type RequestAudit } from "./audience.js";
+export { AuditBroadcaster, type RequestAudit } from "./broadcaster.js";
 export { type AuditFormat as Format, FORMATS, toAuditEvent } from "./event.js";
-export { checkPolicy, readPolicy } from "./policyfile.js";
+export { checkPolicy, readPolicy } from "./policy-file.js";
 export { type AuditEvent, type AuditPolicy, DEFAULT_POLICY } from "./policy.js";
-export type { AuditSink } from "./recording.js";
+export type { AuditSink } from "./recorder.js";
 
 /** `listeners` get an event in the turn in which it happens, before the client gets its answer. They must not throw. */
 export function createAuditSink(policy: AuditPolicy, now: () => number, listeners: readonly ((event: AuditRecord) => void)[]): AuditSink {

@@ -1,4 +1,4 @@
-import type { Event, GroupResources, Policy, PolicyRule } from "../../kinds/schema/api/audit.v1.js";
+import type { Event, GroupResources, Policy, PolicyRule } from "../../api/kinds/schema/api/audit.v1.js";
 import { type AuthorizationAttributes, isNonResourceRequest, type ResourceAttributes } from "../auth/authorizer.js";
 
 /** How much of a request is recorded, the least first. */

@@ -1,7 +1,7 @@
-import { FieldSelectorError, parseFieldSelector } from "../../kinds/fields.js";
-import { nameIsPathSegment } from "../../apimachinery/names.js";
+import { FieldSelectorError, parseFieldSelector } from "../../api/kinds/fields.js";
+import { nameIsPathSegment } from "../../api/machinery/names.js";
 import { booleanParameter } from "../http/query.js";
-import type { ParsedPath } from "../http/requestinfo.js";
+import type { ParsedPath } from "../http/request-info.js";
 import type { UserInfo } from "../pipeline/types.js";
 import type { AuthorizationAttributes } from "./authorizer.js";
 

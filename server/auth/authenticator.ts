@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import { isWebSocketRequest } from "../http/upgrade.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { aggregate } from "./authorizer.js";
-import { protocolToken } from "./protocoltoken.js";
+import { protocolToken } from "./protocol-token.js";
 import { ANONYMOUS, parseBearerToken } from "./tokens.js";
 
 /** The parts of a request that authentication needs; an IncomingMessage has them. */

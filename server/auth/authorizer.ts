@@ -1,7 +1,7 @@
-export { aggregate } from "../../kinds/gofmt.js";
+export { aggregate } from "../../api/kinds/go-fmt.js";
 
-import type { ResourceAccess } from "../../kinds/rbac/rules.js";
-import type { PolicyRule } from "../../kinds/schema/api/rbac.v1.js";
+import type { ResourceAccess } from "../../api/kinds/rbac/rules.js";
+import type { PolicyRule } from "../../api/kinds/schema/api/rbac.v1.js";
 import type { StoreView } from "../../storage/store.js";
 import type { UserInfo } from "../pipeline/types.js";
 

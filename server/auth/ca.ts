@@ -1,8 +1,8 @@
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, randomBytes } from "node:crypto";
-import { subjectOf, writeSubject } from "../../kinds/certificates/subject.js";
-import { element, sequence, TRUE } from "../../kinds/certificates/write.js";
-import { TAG } from "../../kinds/certificates/der.js";
-import { parseIPSloppy } from "../../apimachinery/ip.js";
+import { subjectOf, writeSubject } from "../../api/kinds/certificates/subject.js";
+import { element, sequence, TRUE } from "../../api/kinds/certificates/write.js";
+import { TAG } from "../../api/kinds/certificates/der.js";
+import { parseIPSloppy } from "../../api/machinery/ip.js";
 import { type Issuer, parseIssuer, writeCertificate } from "./certificate.js";
 import { BASIC_CONSTRAINTS, certificatePem, issueCertificate, usagesExtensions } from "./sign.js";
 

@@ -1,8 +1,8 @@
 /** Writes certificates in DER, signed by the cluster's authority. Source: crypto/x509 CreateCertificate. */
 import { type KeyObject, sign, X509Certificate } from "node:crypto";
-import { readCertificate } from "../../kinds/certificates/certificate.js";
-import { TAG } from "../../kinds/certificates/der.js";
-import { bitString, context, element, oid, sequence, TRUE, unsigned } from "../../kinds/certificates/write.js";
+import { readCertificate } from "../../api/kinds/certificates/certificate.js";
+import { TAG } from "../../api/kinds/certificates/der.js";
+import { bitString, context, element, oid, sequence, TRUE, unsigned } from "../../api/kinds/certificates/write.js";
 import type { KeyAndCert } from "./ca.js";
 
 export interface CertificateExtension {

@@ -1,4 +1,4 @@
-import { quote } from "../../apimachinery/field.js";
+import { quote } from "../../api/machinery/field.js";
 import { ApiError, forbidden } from "../errors.js";
 import { type AuthorizationAttributes, isNonResourceRequest } from "./authorizer.js";
 

@@ -3,8 +3,8 @@
  * Source: apiserver pkg/endpoints/filters/impersonation (gate ConstrainedImpersonation, on in 1.36). Upstream caches a success for ten seconds; mockube checks
  * every request.
  */
-import { quote } from "../../apimachinery/field.js";
-import { isDNS1123Label, isDNS1123Subdomain, isDomainPrefixedPath } from "../../apimachinery/names.js";
+import { quote } from "../../api/machinery/field.js";
+import { isDNS1123Label, isDNS1123Subdomain, isDomainPrefixedPath } from "../../api/machinery/names.js";
 import { ApiError, badRequest } from "../errors.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { type AuthorizationAttributes, type Authorizer, aggregate, PRIVILEGED_GROUP, type ResourceAttributes } from "./authorizer.js";

@@ -1,8 +1,8 @@
 import { type KeyObject, randomBytes } from "node:crypto";
-import { ALTERNATIVE_NAMES, type AlternativeNames, writeNames } from "../../kinds/certificates/names.js";
-import { checkSignature, parseCertificateRequest } from "../../kinds/certificates/request.js";
-import { type CertificateSubject, writeSubject } from "../../kinds/certificates/subject.js";
-import { bitString, context, oid, sequence } from "../../kinds/certificates/write.js";
+import { ALTERNATIVE_NAMES, type AlternativeNames, writeNames } from "../../api/kinds/certificates/names.js";
+import { checkSignature, parseCertificateRequest } from "../../api/kinds/certificates/request.js";
+import { type CertificateSubject, writeSubject } from "../../api/kinds/certificates/subject.js";
+import { bitString, context, oid, sequence } from "../../api/kinds/certificates/write.js";
 import type { KeyAndCert } from "./ca.js";
 import { type CertificateExtension, type Issuer, parseIssuer, writeCertificate } from "./certificate.js";
 

@@ -1,8 +1,8 @@
-import { apiService, localCondition } from "../../kinds/apiregistration/apiservice/index.js";
-import { builtInPriority, CUSTOM_PRIORITY, type Priority } from "../../kinds/apiregistration/priorities.js";
-import { storageKey, storagePrefix } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { semanticEqual } from "../../kinds/validation/equality.js";
+import { apiService, localCondition } from "../../api/kinds/apiregistration/apiservice/index.js";
+import { builtInPriority, CUSTOM_PRIORITY, type Priority } from "../../api/kinds/apiregistration/priorities.js";
+import { storageKey, storagePrefix } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { remove } from "../pipeline/delete.js";
 import { decodeEntry } from "../pipeline/objects.js";
 import { put } from "../pipeline/put.js";

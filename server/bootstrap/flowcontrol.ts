@@ -1,9 +1,9 @@
-import { AUTOUPDATE, MANDATORY_LEVELS, MANDATORY_SCHEMAS, SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "../../kinds/flowcontrol/bootstrap.js";
-import { danglingCondition } from "../../kinds/flowcontrol/dangling.js";
-import { flowSchema } from "../../kinds/flowcontrol/flowschema/index.js";
-import { priorityLevelConfiguration } from "../../kinds/flowcontrol/prioritylevelconfiguration/index.js";
-import { type Kind, storageKey } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { AUTOUPDATE, MANDATORY_LEVELS, MANDATORY_SCHEMAS, SUGGESTED_LEVELS, SUGGESTED_SCHEMAS } from "../../api/kinds/flowcontrol/bootstrap.js";
+import { danglingCondition } from "../../api/kinds/flowcontrol/dangling.js";
+import { flowSchema } from "../../api/kinds/flowcontrol/flowschema/index.js";
+import { priorityLevelConfiguration } from "../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";
+import { type Kind, storageKey } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { seed, seedManager, seedMetadata } from "../pipeline/seed.js";
 import type { Services } from "../pipeline/types.js";
 

@@ -1,13 +1,13 @@
 /** Decodes a request body into an object of the kind in the path: it selects the serializer, detects the kind, and throws upstream's errors. */
 
-import { quote } from "../../apimachinery/field.js";
-import type { Kind } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { NEWEST, type Release } from "../../kinds/releases/index.js";
-import { knownIn } from "../../kinds/releases/rules.js";
-import { isRetiredVersion, internalPackage } from "../../kinds/retired.js";
-import { gvkType, schemaOfKind } from "../../kinds/schema/index.js";
-import type { KindSchema } from "../../kinds/schema/schema.js";
+import { quote } from "../../api/machinery/field.js";
+import type { Kind } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { NEWEST, type Release } from "../../api/kinds/releases/index.js";
+import { knownIn } from "../../api/kinds/releases/rules.js";
+import { isRetiredVersion, internalPackage } from "../../api/kinds/retired.js";
+import { gvkType, schemaOfKind } from "../../api/kinds/schema/index.js";
+import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import { decodeValue, JsonText } from "./decode.js";
 import { DecodeError } from "./errors.js";
 import { NumberText, type ExactJson } from "./json.js";

@@ -1,5 +1,5 @@
-import type { KubeObject } from "../../kinds/object.js";
-import type { KindSchema } from "../../kinds/schema/schema.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import { canonicalCustom } from "./custom.js";
 import { decodeLoosely } from "./decode.js";
 import { fastDecodeState } from "./plan.js";

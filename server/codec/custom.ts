@@ -2,11 +2,11 @@
  * Decodes and encodes custom objects. Upstream keeps them as maps, and uses the schema where others have Go structs. `metadata` is the typed ObjectMeta; other
  * fields stay unchanged. Source: apiextensions-apiserver customresource_handler.go unstructuredSchemaCoercer, schema/objectmeta.
  */
-import { define } from "../../apimachinery/exact.js";
-import { coerceEmbedded } from "../../kinds/apiextensions/objects/embedded.js";
-import { prune } from "../../kinds/apiextensions/objects/prune.js";
-import type { KubeObject, ObjectMeta } from "../../kinds/object.js";
-import type { CustomSchema } from "../../kinds/schema/schema.js";
+import { define } from "../../api/machinery/exact.js";
+import { coerceEmbedded } from "../../api/kinds/apiextensions/objects/embedded.js";
+import { prune } from "../../api/kinds/apiextensions/objects/prune.js";
+import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
+import type { CustomSchema } from "../../api/kinds/schema/schema.js";
 import { DecodeError } from "./errors.js";
 import { duplicateFields, countKeysDeep, NumberText, toPlainJson, RawText, type ExactJson } from "./json.js";
 import { structDecoder, fastDecodeState } from "./plan.js";

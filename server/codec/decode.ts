@@ -1,7 +1,7 @@
 /** Decodes values with a kind's schema, as apimachinery's JSON serializer does with sigs.k8s.io/json. */
-import type { KubeObject } from "../../kinds/object.js";
-import { type BuiltInSchema, compiled, type KindSchema } from "../../kinds/schema/schema.js";
-import { compact, RawText } from "../../apimachinery/exact.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { type BuiltInSchema, compiled, type KindSchema } from "../../api/kinds/schema/schema.js";
+import { compact, RawText } from "../../api/machinery/exact.js";
 import { decodeCustom, decodeCustomText } from "./custom.js";
 import { JsonEntries, countKeysDeep, parseExactly, toPlainJson, countJsonKeys, type ExactJson } from "./json.js";
 import { structDecoder, fastDecodeState } from "./plan.js";

@@ -1,5 +1,5 @@
-import { quote } from "../../apimachinery/field.js";
-import type { BuiltInSchema } from "../../kinds/schema/schema.js";
+import { quote } from "../../api/machinery/field.js";
+import type { BuiltInSchema } from "../../api/kinds/schema/schema.js";
 import { apiVersionText, type GroupVersionKind, jsonSource, EMPTY_GVK, yamlSource } from "./body.js";
 import { DecodeError } from "./errors.js";
 import type { Decoded } from "./run.js";

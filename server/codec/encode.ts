@@ -1,6 +1,6 @@
 /** Builds the bytes of objects and lists without parsing stored objects. */
-import { jsonText } from "../../apimachinery/exact.js";
-import { escaped, indented, goJson as stringify } from "../../apimachinery/gojson.js";
+import { jsonText } from "../../api/machinery/exact.js";
+import { escaped, indented, goJson as stringify } from "../../api/machinery/go-json.js";
 
 export { indented, stringify };
 

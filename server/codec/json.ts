@@ -3,8 +3,8 @@
  * text with these, and the slower `parseExactly` reads it.
  */
 
-import { compact, define, ExactEntries as AnyEntries, NumberText, RawText } from "../../apimachinery/exact.js";
-import { quote } from "../../apimachinery/field.js";
+import { compact, define, ExactEntries as AnyEntries, NumberText, RawText } from "../../api/machinery/exact.js";
+import { quote } from "../../api/machinery/field.js";
 import { DecodeError } from "./errors.js";
 
 export { NumberText, RawText };

@@ -3,12 +3,12 @@
  * Without a `Track` a decoder is fast: a value of the wrong type throws `RETRY`, and unknown fields are only counted. With one it continues after errors, as Go
  * does, and collects them. Callers begin without one.
  */
-import { define } from "../../apimachinery/exact.js";
-import { bareName, goType, isStoredAsJson, mustStruct } from "../../kinds/schema/index.js";
-import type { FieldFact, GoSpecial, TypeRef } from "../../kinds/schema/types.js";
+import { define } from "../../api/machinery/exact.js";
+import { bareName, goType, isStoredAsJson, mustStruct } from "../../api/kinds/schema/index.js";
+import type { FieldFact, GoSpecial, TypeRef } from "../../api/kinds/schema/types.js";
 import { JsonEntries, NumberText, RawText, type ExactJson } from "./json.js";
 import { canonicalBase64, READERS, InvalidSpecialValue, SPECIAL_ZERO, jsonTypeName } from "./specials.js";
-import { DecodeTracker } from "./track.js";
+import { DecodeTracker } from "./tracker.js";
 
 /** Thrown in blind mode for a value of the wrong type. */
 export const RETRY = new Error("decode again with a track");

@@ -1,9 +1,9 @@
 /** Runs a compiled decoder, in its fast or in its complete mode. */
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { DecodeError } from "./errors.js";
 import type { ExactJson } from "./json.js";
 import { type Decoder, RETRY, fastDecodeState } from "./plan.js";
-import { DecodeTracker } from "./track.js";
+import { DecodeTracker } from "./tracker.js";
 
 /** The canonical object, and the errors of strict decoding, with upstream's text and order. */
 export interface Decoded {

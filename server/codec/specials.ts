@@ -1,11 +1,11 @@
 /** Types with a JSON form of their own: their accepted values, canonical forms and errors. */
 
-import { define, exactText } from "../../apimachinery/exact.js";
-import { canonicalQuantity } from "../../apimachinery/quantity.js";
-import type { GoSpecial } from "../../kinds/schema/types.js";
-import { canonicalMicroTime, canonicalTime, formatDuration, parseDuration } from "../../kinds/time.js";
+import { define, exactText } from "../../api/machinery/exact.js";
+import { canonicalQuantity } from "../../api/machinery/quantity.js";
+import type { GoSpecial } from "../../api/kinds/schema/types.js";
+import { canonicalMicroTime, canonicalTime, formatDuration, parseDuration } from "../../api/kinds/time.js";
 import { JsonEntries, NumberText, toPlainJson, RawText, type ExactJson } from "./json.js";
-import type { TypeMismatch } from "./track.js";
+import type { TypeMismatch } from "./tracker.js";
 
 /** Why a special type refuses a value: a message, or a type mismatch that still needs its context. */
 export class InvalidSpecialValue {

@@ -3,11 +3,11 @@
  * value of the wrong type, in the order of the struct's fields, and sorts the unknown fields. Source: pkg/runtime/converter.go.
  */
 
-import { NumberText, RawText } from "../../apimachinery/exact.js";
-import { dropUnknown } from "../../kinds/apiextensions/objects/prune.js";
-import { fieldsOf, goType, mustStruct } from "../../kinds/schema/index.js";
-import type { KindSchema } from "../../kinds/schema/schema.js";
-import type { TypeRef } from "../../kinds/schema/types.js";
+import { NumberText, RawText } from "../../api/machinery/exact.js";
+import { dropUnknown } from "../../api/kinds/apiextensions/objects/prune.js";
+import { fieldsOf, goType, mustStruct } from "../../api/kinds/schema/index.js";
+import type { KindSchema } from "../../api/kinds/schema/schema.js";
+import type { TypeRef } from "../../api/kinds/schema/types.js";
 import { decodeCustom } from "./custom.js";
 import { type Decoded, decodeLoosely, decodeValue } from "./decode.js";
 import { DecodeError } from "./errors.js";

@@ -3,7 +3,7 @@ import { JsonEntries, countKeysDeep, NumberText, parseExactly, toPlainJson, RawT
 import { sortedDeep } from "./specials.js";
 import { readYaml, type YamlJson } from "./yaml/read.js";
 import { decodeSource } from "./yaml/source.js";
-import { emitYaml } from "./yamlout.js";
+import { emitYaml } from "./yaml-out.js";
 
 /** The text of yaml.v2 for several findings in one error. */
 export const duplicatesMessage = (duplicates: readonly string[]): string => `yaml: unmarshal errors:\n  ${duplicates.join("\n  ")}`;

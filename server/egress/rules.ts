@@ -1,6 +1,6 @@
 /** Finds the proxy for a request by the environment variables. Source: golang.org/x/net/http/httpproxy proxy.go, which Go's ProxyFromEnvironment uses. */
 import { domainToASCII } from "node:url";
-import { cidrContains, type ParsedIP, parseCIDRSloppy, parseIPSloppy } from "../../apimachinery/ip.js";
+import { cidrContains, type ParsedIP, parseCIDRSloppy, parseIPSloppy } from "../../api/machinery/ip.js";
 
 /** The destination of a request. */
 export interface EgressTarget {

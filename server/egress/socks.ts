@@ -1,6 +1,6 @@
 /** The protocol of SOCKS5 proxies. Sources: RFC 1928, RFC 1929; errors have the text of the client in Go's net/http. */
 import type { Duplex } from "node:stream";
-import { parseIPSloppy } from "../../apimachinery/ip.js";
+import { parseIPSloppy } from "../../api/machinery/ip.js";
 import type { ProxyResponseReader } from "./reader.js";
 
 interface Login {

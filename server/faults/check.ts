@@ -1,5 +1,5 @@
 /** Validates faults, whose authors may write them without types: errors list the allowed values. */
-import { didYouMean } from "../../kinds/nearest.js";
+import { didYouMean } from "../../api/kinds/nearest.js";
 import { badRequest } from "../errors.js";
 
 export interface HowOften {

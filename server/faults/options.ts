@@ -1,5 +1,5 @@
 /** The fault types, and the options and validation of those that hit requests. */
-import { parseDuration } from "../../kinds/time.js";
+import { parseDuration } from "../../api/kinds/time.js";
 import { checkFrequency, checkInteger, HOW_OFTEN, type HowOften, checkOptionNames, oneOf, invalidFault } from "./check.js";
 import type { ServedKinds } from "./resources.js";
 import { checkSelection, type RequestSelection, type RequestVerb, SELECTION, VERBS } from "./selection.js";

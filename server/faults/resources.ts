@@ -1,7 +1,7 @@
 /** Finds the resources that a selection means: kubectl's names, as the cluster knows them at the time of each request. Pure. */
-import type { Kind } from "../../kinds/kind.js";
-import { didYouMean, nearest, slipOf } from "../../kinds/nearest.js";
-import { kindNamed } from "../../kinds/resourcename.js";
+import type { Kind } from "../../api/kinds/kind.js";
+import { didYouMean, nearest, slipOf } from "../../api/kinds/nearest.js";
+import { kindNamed } from "../../api/kinds/resource-name.js";
 import { oneOf, invalidFault } from "./check.js";
 import { compilePattern } from "./pattern.js";
 

@@ -1,9 +1,9 @@
 /** Flow schemas and priority levels in the form that requests need. */
-import { MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "../../kinds/flowcontrol/bootstrap.js";
-import { flowSchema } from "../../kinds/flowcontrol/flowschema/index.js";
-import { priorityLevelConfiguration } from "../../kinds/flowcontrol/prioritylevelconfiguration/index.js";
-import type { Kind } from "../../kinds/kind.js";
-import type { FlowSchemaSpec, PriorityLevelConfigurationSpec } from "../../kinds/schema/api/flowcontrol.v1.js";
+import { MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "../../api/kinds/flowcontrol/bootstrap.js";
+import { flowSchema } from "../../api/kinds/flowcontrol/flowschema/index.js";
+import { priorityLevelConfiguration } from "../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";
+import type { Kind } from "../../api/kinds/kind.js";
+import type { FlowSchemaSpec, PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import type { KeyValue } from "../../storage/store.js";
 import { decodeEntry } from "../pipeline/objects.js";
 import { type FlowRule, compileFlowRules } from "./rules.js";

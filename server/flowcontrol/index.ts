@@ -2,12 +2,12 @@
  * Priority and fairness: finds the flow schema and priority level of a request, and decides whether it may begin. Source: apiserver pkg/util/flowcontrol
  * apf_controller.go.
  */
-import { flowSchema } from "../../kinds/flowcontrol/flowschema/index.js";
-import { priorityLevelConfiguration } from "../../kinds/flowcontrol/prioritylevelconfiguration/index.js";
-import { storagePrefix } from "../../kinds/kind.js";
+import { flowSchema } from "../../api/kinds/flowcontrol/flowschema/index.js";
+import { priorityLevelConfiguration } from "../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";
+import { storagePrefix } from "../../api/kinds/kind.js";
 import type { Store } from "../../storage/store.js";
 import type { AuthorizationAttributes } from "../auth/authorizer.js";
-import type { StreamClock } from "../http/watchstream.js";
+import type { StreamClock } from "../http/watch-stream.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { type FlowConfig, getFlowConfig, type LevelConfig, type FlowSchemaConfig, computeSeats } from "./config.js";
 import { PriorityLevel } from "./level.js";

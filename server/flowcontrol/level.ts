@@ -2,11 +2,11 @@
  * The seats and queues of a priority level. Only requests that wait for a webhook or another server hold a seat: all others are answered one after the other,
  * however many come. Source: apiserver pkg/util/flowcontrol/fairqueuing/queueset.
  */
-import type { PriorityLevelConfigurationSpec } from "../../kinds/schema/api/flowcontrol.v1.js";
-import type { StreamClock } from "../http/watchstream.js";
+import type { PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
+import type { StreamClock } from "../http/watch-stream.js";
 import { Demand } from "./demand.js";
-import { dealHand } from "./hand.js";
-import { RetryAfter } from "./retryafter.js";
+import { dealHand } from "./shuffle-sharding.js";
+import { RetryAfter } from "./retry-after.js";
 
 /** A 429. Upstream returns it outside of the API, as plain text. */
 export class TooManyRequests extends Error {

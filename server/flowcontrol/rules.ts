@@ -1,5 +1,5 @@
 /** Matches requests with flow schemas. Source: apiserver pkg/util/flowcontrol/rule.go. */
-import type { FlowSchemaSpec, NonResourcePolicyRule, PolicyRulesWithSubjects, ResourcePolicyRule, Subject } from "../../kinds/schema/api/flowcontrol.v1.js";
+import type { FlowSchemaSpec, NonResourcePolicyRule, PolicyRulesWithSubjects, ResourcePolicyRule, Subject } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import { type AuthorizationAttributes, isNonResourceRequest, type NonResourceAuthAttributes, type ResourceAttributes } from "../auth/authorizer.js";
 import type { UserInfo } from "../pipeline/types.js";
 

@@ -2,7 +2,7 @@
  * The number of concurrent requests of each priority level. Sources: apiserver pkg/util/flowcontrol apf_controller.go finishQueueSetReconfigsLocked and
  * updateBorrowingLocked, conc_alloc.go.
  */
-import type { PriorityLevelConfigurationSpec } from "../../kinds/schema/api/flowcontrol.v1.js";
+import type { PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 
 /** The sum of the defaults of --max-requests-inflight and --max-mutating-requests-inflight. */
 const SERVER_SEATS = 600;

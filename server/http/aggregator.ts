@@ -1,9 +1,9 @@
-import { apiService } from "../../kinds/apiregistration/apiservice/index.js";
-import { builtInPriority, CUSTOM_PRIORITY, type Priority } from "../../kinds/apiregistration/priorities.js";
-import type { KindCatalogue } from "../../kinds/catalogue.js";
-import { storagePrefix } from "../../kinds/kind.js";
-import { type ApiGroup, compareVersions } from "../../kinds/groups.js";
-import type { APIServiceSpec } from "../../kinds/schema/api/apiregistration.v1.js";
+import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js";
+import { builtInPriority, CUSTOM_PRIORITY, type Priority } from "../../api/kinds/apiregistration/priorities.js";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { storagePrefix } from "../../api/kinds/kind.js";
+import { type ApiGroup, compareVersions } from "../../api/kinds/groups.js";
+import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import type { Store } from "../../storage/index.js";
 import { decodeEntry } from "../pipeline/objects.js";
 

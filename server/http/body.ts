@@ -1,18 +1,18 @@
 import type { FastifyRequest } from "fastify";
-import { quote } from "../../apimachinery/field.js";
-import { apiVersionOf, type Kind } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
-import type { Release } from "../../kinds/releases/index.js";
-import { schemaOfKind } from "../../kinds/schema/index.js";
-import { builtIn, type KindSchema } from "../../kinds/schema/schema.js";
+import { quote } from "../../api/machinery/field.js";
+import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { Release } from "../../api/kinds/releases/index.js";
+import { schemaOfKind } from "../../api/kinds/schema/index.js";
+import { builtIn, type KindSchema } from "../../api/kinds/schema/schema.js";
 import { decodeBody as decode, type GroupVersionKind, jsonSource, EMPTY_GVK, yamlSource } from "../codec/body.js";
 import { DecodeError } from "../codec/errors.js";
 import { toPlainJson, type ExactJson } from "../codec/json.js";
 import { loadOnce } from "../codec/lazy.js";
 import { badRequest, unsupportedMediaType } from "../errors.js";
-import { checkTypeMeta } from "../pipeline/typemeta.js";
+import { checkTypeMeta } from "../pipeline/type-meta.js";
 import type { RequestContext } from "../pipeline/types.js";
-import { getContentType, parseMediaType } from "./contenttype.js";
+import { getContentType, parseMediaType } from "./content-type.js";
 
 const protobuf = loadOnce(() => import("../codec/protobuf/body.js"));
 const yamlCodec = loadOnce(() => import("../codec/yaml.js"));

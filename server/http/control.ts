@@ -1,6 +1,6 @@
 import { type Duplex, Readable } from "node:stream";
 import { badRequest, methodNotSupported, unknownResource } from "../errors.js";
-import type { NonResourceRequest } from "./nonresource.js";
+import type { NonResourceRequest } from "./non-resource.js";
 import { sendRawJson } from "./respond.js";
 import { getUpgradeConnection } from "./upgrade.js";
 

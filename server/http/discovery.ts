@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import type { ApiGroup } from "../../kinds/groups.js";
-import { ALL_VERBS, apiVersionOf, type Kind, storedKind } from "../../kinds/kind.js";
-import { VIEW_VERBS } from "../../kinds/status.js";
+import type { ApiGroup } from "../../api/kinds/groups.js";
+import { ALL_VERBS, apiVersionOf, type Kind, storedKind } from "../../api/kinds/kind.js";
+import { VIEW_VERBS } from "../../api/kinds/status.js";
 import { getSubresourceView } from "../pipeline/strategy.js";
 
 interface DiscoverySubresource {

@@ -1,6 +1,6 @@
 /** Resolves a request on a resource path to a kind and a verb, and calls the handler of that verb. */
-import { ALL_VERBS, type Kind, type Verb } from "../../kinds/kind.js";
-import { serves } from "../../kinds/releases/index.js";
+import { ALL_VERBS, type Kind, type Verb } from "../../api/kinds/kind.js";
+import { serves } from "../../api/kinds/releases/index.js";
 import { unknownResource } from "../errors.js";
 import { getSubresourceView } from "../pipeline/strategy.js";
 import { BUILT_IN_ROUTING } from "./handlers/builtin.js";
@@ -12,7 +12,7 @@ import { createObject, deleteObject, getObject, updateObject } from "./handlers/
 import { patchObject } from "./handlers/patch.js";
 import { resourceError } from "./handlers/routing.js";
 import { SCALE_HANDLERS, SCALE_VERBS, type ScaleVerb } from "./handlers/scale.js";
-import type { ResourcePath } from "./requestinfo.js";
+import type { ResourcePath } from "./request-info.js";
 
 const OBJECT_VERBS: Readonly<Record<string, Verb>> = { GET: "get", PUT: "update", PATCH: "patch", DELETE: "delete" };
 

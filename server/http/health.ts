@@ -1,8 +1,8 @@
 /** `/healthz`, `/livez`, `/readyz`, a path for each of their checks, and `/metrics/slis`, which counts them. Source: apiserver pkg/server/healthz. */
-import { quote } from "../../apimachinery/field.js";
-import { goFloat } from "../codec/yamlscalar.js";
-import { sendPlainText, plainNotFound } from "./plain.js";
-import type { NonResourceRequest } from "./nonresource.js";
+import { quote } from "../../api/machinery/field.js";
+import { goFloat } from "../codec/yaml-scalar.js";
+import { sendPlainText, plainNotFound } from "./plain-text.js";
+import type { NonResourceRequest } from "./non-resource.js";
 
 /** The hooks that must finish before a server is ready, in upstream's order. */
 const HOOKS = [

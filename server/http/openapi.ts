@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
-import type { KindCatalogue } from "../../kinds/catalogue.js";
-import type { Kind } from "../../kinds/kind.js";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import type { Kind } from "../../api/kinds/kind.js";
 import type { Aggregator, AggregatedOpenApi } from "../aggregation/index.js";
-import { plainNotFound } from "./plain.js";
-import type { NonResourceHandler } from "./nonresource.js";
+import { plainNotFound } from "./plain-text.js";
+import type { NonResourceHandler } from "./non-resource.js";
 import type { OpenApiDocuments } from "./openapi/documents.js";
 import type { RenderedDocument } from "./openapi/rendered.js";
 

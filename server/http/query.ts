@@ -1,9 +1,9 @@
-import { type FieldError, forbidden, notSupported, notSupportedText, quote } from "../../apimachinery/field.js";
-import { lacks, NEWEST } from "../../kinds/releases/index.js";
-import { validateFieldManager } from "../../kinds/validation/metadata.js";
+import { type FieldError, forbidden, notSupported, notSupportedText, quote } from "../../api/machinery/field.js";
+import { lacks, NEWEST } from "../../api/kinds/releases/index.js";
+import { validateFieldManager } from "../../api/kinds/validation/metadata.js";
 import { badRequest, invalid } from "../errors.js";
 import type { DeleteParameters } from "../pipeline/delete.js";
-import { validateDeleteOptions, validateDryRun } from "../pipeline/deleteoptions.js";
+import { validateDeleteOptions, validateDryRun } from "../pipeline/delete-options.js";
 import type { ListParameters } from "../pipeline/list.js";
 import { parseSelectors } from "../pipeline/selection.js";
 import type { FieldValidation, RequestContext } from "../pipeline/types.js";

@@ -1,6 +1,6 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { quote } from "../../apimachinery/field.js";
-import { apiVersionOf, type Kind } from "../../kinds/kind.js";
+import { quote } from "../../api/machinery/field.js";
+import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { KeyValue } from "../../storage/store.js";
 import { withSortedKeys } from "../codec/custom.js";
 import { indented, listFrame, mapListFrame, stringify, withTypeMeta } from "../codec/encode.js";
@@ -11,8 +11,8 @@ import { decodeEntry } from "../pipeline/objects.js";
 import type { VerbResponse } from "../pipeline/types.js";
 import { acceptsGzip, compress, GZIP_THRESHOLD } from "./compress.js";
 import type { NegotiatedMediaType } from "./negotiate.js";
-import { forEachYielding } from "../laterturn.js";
-import { exceedsSize, joinList, type ListParts, compressList, streamList } from "./packedlist.js";
+import { forEachYielding } from "../cooperative-tasks.js";
+import { exceedsSize, joinList, type ListParts, compressList, streamList } from "./compressed-list.js";
 import { type ProtobufResponseEncoder, getProtobufEncoder } from "./protobuf.js";
 import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
 

@@ -1,6 +1,6 @@
-import type { TableColumn, Kind, Printer } from "../../kinds/kind.js";
-import type { KubeObject, ObjectMeta } from "../../kinds/object.js";
-import { DEFAULT_PRINTER } from "../../kinds/printing.js";
+import type { TableColumn, Kind, Printer } from "../../api/kinds/kind.js";
+import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
+import { DEFAULT_PRINTER } from "../../api/kinds/printing.js";
 import { withSortedKeys } from "../codec/custom.js";
 
 /** The part of the object in each row. */

@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto";
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import type { TLSSocket, Server as TlsServer } from "node:tls";
-import type { ClientCaBundle } from "../auth/clientcertificates.js";
+import type { ClientCaBundle } from "../auth/client-certificates.js";
 
 export interface TlsOptions {
   /** PEM, both. */

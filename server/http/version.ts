@@ -1,4 +1,4 @@
-import type { Release } from "../../kinds/releases/index.js";
+import type { Release } from "../../api/kinds/releases/index.js";
 
 /** `/version`. Source: apimachinery pkg/version Info. */
 export function versionInfo({ version, gitVersion, goVersion }: Release) {

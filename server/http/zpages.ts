@@ -4,7 +4,7 @@ import { timestamp } from "../pipeline/objects.js";
 import { parseAccept } from "./accept.js";
 import { FLAGS } from "./flags.js";
 import type { MediaType } from "./negotiate.js";
-import type { NonResourceRequest } from "./nonresource.js";
+import type { NonResourceRequest } from "./non-resource.js";
 import { sendValue } from "./respond.js";
 
 const MEDIA = ["application/json", "application/yaml", "text/plain"];

@@ -1,9 +1,9 @@
-import { isConvertedOutside, type Kind, storedKind } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { isConvertedOutside, type Kind, storedKind } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import type { WriteDecision, EncodedValue, KeyValue } from "../../storage/store.js";
 import { retryWhilePending, write } from "./deciding.js";
 import { encodeAt, encodeDeleted, isStored, decodeEntry, toServedVersion, toStorageVersion } from "./objects.js";
-import { encodeWithinLimit } from "./requestlimit.js";
+import { encodeWithinLimit } from "./size-limit.js";
 import { getResourceHook } from "./resources/types.js";
 import type { DecisionServices, RequestContext, Services } from "./types.js";
 

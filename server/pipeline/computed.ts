@@ -1,4 +1,4 @@
-import { type Kind, storageKey } from "../../kinds/kind.js";
+import { type Kind, storageKey } from "../../api/kinds/kind.js";
 import type { KeyValue } from "../../storage/store.js";
 import { encodeStored } from "../codec/encode.js";
 import { notFound } from "../errors.js";

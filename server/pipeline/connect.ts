@@ -1,10 +1,10 @@
 /** What is asked below an object by something else than a view of it: `pods/binding`, `pods/exec`. */
-import { apiVersionOf, type Kind } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { schemaOfKind } from "../../kinds/schema/index.js";
+import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { schemaOfKind } from "../../api/kinds/schema/index.js";
 import type { AdmissionAttributes, ObjectType } from "./admission/types.js";
 import { decideWithoutWrite } from "./deciding.js";
-import { trackUpdate } from "./managed.js";
+import { trackUpdate } from "./managed-fields.js";
 import { ensureNamespace, dedupOwnerReferences } from "./metadata.js";
 import { copyToEdit } from "./objects.js";
 import type { DecisionServices, RequestContext, Services, RequestTarget } from "./types.js";

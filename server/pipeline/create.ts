@@ -1,16 +1,16 @@
-import { type Kind, storageKey } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { type Kind, storageKey } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { ApiError, alreadyExists, bareError } from "../errors.js";
 import { commit } from "./commit.js";
 import { PendingDecision } from "./deciding.js";
 import { wipeSystemFields } from "./metadata.js";
 import { createWithGeneratedName, generatedNameConflict } from "./names.js";
-import { newObjectAttributes, mutateNewObject, prepareNewObject, initializeNewObject, validateNewObject } from "./newobject.js";
+import { newObjectAttributes, mutateNewObject, prepareNewObject, initializeNewObject, validateNewObject } from "./new-object.js";
 import { entryResponse, objectResponse, resourceName } from "./objects.js";
 import { getResourceHook } from "./resources/types.js";
 import { createReview } from "./review.js";
 import type { VerbResponse, RequestContext, Services, RequestTarget } from "./types.js";
-import { validateResourceVersion } from "./version.js";
+import { validateResourceVersion } from "./resource-version.js";
 
 /** POST. `given` is decoded and has no defaults yet. */
 export async function create(services: Services, ctx: RequestContext, target: RequestTarget, given: KubeObject): Promise<VerbResponse> {

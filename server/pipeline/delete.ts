@@ -1,13 +1,13 @@
-import { milliseconds } from "../../apimachinery/int64.js";
-import { apiVersionOf, isConvertedOutside, type Kind, storageKey, storedKind } from "../../kinds/kind.js";
-import { contains } from "../../apimachinery/lists.js";
-import type { KubeObject, ObjectMeta } from "../../kinds/object.js";
+import { milliseconds } from "../../api/machinery/int64.js";
+import { apiVersionOf, isConvertedOutside, type Kind, storageKey, storedKind } from "../../api/kinds/kind.js";
+import { contains } from "../../api/machinery/lists.js";
+import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
 import { conflict, notFound } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import { commit, type CommitDecision } from "./commit.js";
 import { decideWithoutWrite, retryWhilePending } from "./deciding.js";
 import { entryResponse, objectResponse, canonicalize, resourceName, sameContent, toServedVersion, timestamp } from "./objects.js";
-import { readOne } from "./reading.js";
+import { readOne } from "./read.js";
 import { getResourceHook } from "./resources/types.js";
 import type { VerbResponse, DecisionServices, RequestContext, Services, RequestTarget } from "./types.js";
 

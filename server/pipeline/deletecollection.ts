@@ -1,9 +1,9 @@
-import type { Kind } from "../../kinds/kind.js";
+import type { Kind } from "../../api/kinds/kind.js";
 import type { KeyValue } from "../../storage/store.js";
 import { isNotFound } from "../errors.js";
 import { type DeleteParameters, remove, warnOfPropagation } from "./delete.js";
 import { type ListParameters, list, type ListPage } from "./list.js";
-import { read } from "./reading.js";
+import { read } from "./read.js";
 import type { SelectedCollection } from "./selection.js";
 import type { RequestContext, Services } from "./types.js";
 

@@ -1,10 +1,10 @@
-import { type Kind, storagePrefix } from "../../kinds/kind.js";
+import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
 import { listPages } from "../../storage/pages.js";
 import type { KeyValue } from "../../storage/store.js";
-import { forEachYielding } from "../laterturn.js";
+import { forEachYielding } from "../cooperative-tasks.js";
 import { readWrittenObject, encodeAt, decodeEntry } from "./objects.js";
 import type { Services } from "./types.js";
-import { type ExpiryItem, ExpiryQueue } from "./waitingline.js";
+import { type ExpiryItem, ExpiryQueue } from "./expiry-queue.js";
 
 /** The part of a clock that expiry needs. */
 export interface ExpiryClock {

@@ -1,9 +1,9 @@
-import { storageKey } from "../../kinds/kind.js";
+import { storageKey } from "../../api/kinds/kind.js";
 import { bareError, notFound, tooLargeResourceVersion } from "../errors.js";
 import { getComputed } from "./computed.js";
 import { entryResponse, resourceName } from "./objects.js";
 import type { VerbResponse, Services, RequestTarget } from "./types.js";
-import { parseResourceVersion } from "./version.js";
+import { parseResourceVersion } from "./resource-version.js";
 
 /**
  * GET on one object or a view of it. `resourceVersion`: "" and "0" read the current state; other versions must not be in the future. Source: etcd3 store.Get.

@@ -1,14 +1,14 @@
-import { type Kind, storageKey, storagePrefix } from "../../kinds/kind.js";
+import { type Kind, storageKey, storagePrefix } from "../../api/kinds/kind.js";
 import { CompactedError, type KeyValue, FutureRevisionError, type ListResult } from "../../storage/store.js";
 import { DecodeError } from "../codec/errors.js";
 import { parseJson } from "../codec/json.js";
 import { badRequest, expired, tooLargeResourceVersion } from "../errors.js";
 import { listComputed } from "./computed.js";
 import { toServedEntry, isServedAsStored, ensureConverted, decodeEntry } from "./objects.js";
-import { jsonKind } from "../../kinds/gofmt.js";
+import { jsonKind } from "../../api/kinds/go-fmt.js";
 import { EVERYTHING, type Selection } from "./selection.js";
 import type { Services } from "./types.js";
-import { parseResourceVersion } from "./version.js";
+import { parseResourceVersion } from "./resource-version.js";
 
 /** The parameters of a list, as they stand in the URL. */
 export interface ListParameters {

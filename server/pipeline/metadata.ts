@@ -1,5 +1,5 @@
-import { apiVersionOf, type Kind } from "../../kinds/kind.js";
-import type { KubeObject, OwnerReference } from "../../kinds/object.js";
+import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import type { KubeObject, OwnerReference } from "../../api/kinds/object.js";
 import { badRequest } from "../errors.js";
 import { copyToEdit } from "./objects.js";
 import type { RequestContext, RequestTarget } from "./types.js";

@@ -1,18 +1,18 @@
-import { storageKey } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { errorsIn, warningsIn } from "../../kinds/releases/findings.js";
-import { dropDisabledFields } from "../../kinds/releases/rules.js";
+import { storageKey } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { errorsIn, warningsIn } from "../../api/kinds/releases/findings.js";
+import { dropDisabledFields } from "../../api/kinds/releases/rules.js";
 import { bareError, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../errors.js";
 import type { AdmissionAttributes, ObjectType } from "./admission/types.js";
 import { type CommitResult, commit, commitInTransaction, type CommitDecision } from "./commit.js";
-import { createByUpdate } from "./createbyupdate.js";
+import { createByUpdate } from "./create-by-update.js";
 import { ensureNamespace, dedupOwnerReferences, setTypeMeta } from "./metadata.js";
 import { entryResponse, objectResponse, canonicalize, invalidKind, pruneUnknownFields, resourceName, sameContent } from "./objects.js";
 import { ignoreTimestamps } from "./patch/apply/index.js";
 import { getResourceHook } from "./resources/types.js";
 import { prepareForUpdate, validateUpdate, getSubresourceView } from "./strategy.js";
 import type { VerbResponse, DecisionServices, RequestContext, Services, RequestTarget } from "./types.js";
-import { validateResourceVersion } from "./version.js";
+import { validateResourceVersion } from "./resource-version.js";
 
 /** How a write gets from the object that is there to the one that shall be. */
 export interface ObjectChange {

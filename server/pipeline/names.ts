@@ -1,5 +1,5 @@
-import { quote } from "../../apimachinery/field.js";
-import type { Kind } from "../../kinds/kind.js";
+import { quote } from "../../api/machinery/field.js";
+import type { Kind } from "../../api/kinds/kind.js";
 import { type ApiError, customError, isAlreadyExists, qualifiedResource } from "../errors.js";
 import { resourceName } from "./objects.js";
 import type { VerbResponse, Services } from "./types.js";

@@ -1,8 +1,8 @@
-import { cloneJson, define, RawText } from "../../apimachinery/exact.js";
-import { sameJson } from "../../kinds/gofmt.js";
-import { apiVersionOf, isConvertedOutside, type Kind, storedKind } from "../../kinds/kind.js";
-import type { KubeObject, ObjectMeta } from "../../kinds/object.js";
-import type { KindSchema } from "../../kinds/schema/schema.js";
+import { cloneJson, define, RawText } from "../../api/machinery/exact.js";
+import { sameJson } from "../../api/kinds/go-fmt.js";
+import { apiVersionOf, isConvertedOutside, type Kind, storedKind } from "../../api/kinds/kind.js";
+import type { KubeObject, ObjectMeta } from "../../api/kinds/object.js";
+import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import { isShrinkableEntry } from "../../storage/entry.js";
 import type { EncodedValue, KeyValue, MemoFormat as ParsedForm } from "../../storage/store.js";
 import { canonical } from "../codec/canonical.js";
@@ -10,11 +10,11 @@ import { withSortedKeys } from "../codec/custom.js";
 import { decodeExact, decodeLoosely } from "../codec/decode.js";
 import { encodeStored, isInexact, storedText } from "../codec/encode.js";
 import { DecodeError } from "../codec/errors.js";
-import { IncrementalJsonParser } from "../codec/similar.js";
+import { IncrementalJsonParser } from "../codec/incremental-json.js";
 import { bareError, type GroupResource } from "../errors.js";
 import { PendingDecision } from "./deciding.js";
-import { convertInDecision, convertByWebhook, forEachConcurrently } from "./outside.js";
-import { shareParts } from "./share.js";
+import { convertInDecision, convertByWebhook, forEachConcurrently } from "./webhook-conversion.js";
+import { shareParts } from "./structural-sharing.js";
 import type { VerbResponse, DecisionServices } from "./types.js";
 
 /** The parsed object of a stored entry, with kind and apiVersion. It is parsed (and converted) once for each entry and shared: never modify it. */

@@ -1,5 +1,5 @@
-import type { KubeObject } from "../../kinds/object.js";
-import { trackUpdate } from "./managed.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { trackUpdate } from "./managed-fields.js";
 import { checkName, ensureNamespace, dedupOwnerReferences } from "./metadata.js";
 import { type ObjectChange, mutate, mutateInTransaction } from "./mutate.js";
 import { copyToEdit } from "./objects.js";

@@ -1,6 +1,6 @@
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { decideWithoutWrite } from "./deciding.js";
-import { newObjectAttributes, initializeNewObject } from "./newobject.js";
+import { newObjectAttributes, initializeNewObject } from "./new-object.js";
 import { objectResponse, canonicalize } from "./objects.js";
 import type { ResourceHook } from "./resources/types.js";
 import type { VerbResponse, RequestContext, Services, RequestTarget } from "./types.js";

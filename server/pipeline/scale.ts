@@ -1,12 +1,12 @@
-import { cloneJson } from "../../apimachinery/exact.js";
-import { scale as scaleKind } from "../../kinds/autoscaling/scale/index.js";
-import { invalid as invalidField, quote } from "../../apimachinery/field.js";
-import { apiVersionOf, type Kind } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { cloneJson } from "../../api/machinery/exact.js";
+import { scale as scaleKind } from "../../api/kinds/autoscaling/scale/index.js";
+import { invalid as invalidField, quote } from "../../api/machinery/field.js";
+import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { badRequest, bareError, conflict, internalError, invalid } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import { get } from "./get.js";
-import { getFieldManager } from "./managed.js";
+import { getFieldManager } from "./managed-fields.js";
 import { checkNameOnly, checkName, ensureNamespace } from "./metadata.js";
 import { mutate } from "./mutate.js";
 import { objectResponse, timestamp } from "./objects.js";

@@ -1,4 +1,4 @@
-import type { KubeObject, ManagedFieldsEntry } from "../../kinds/object.js";
+import type { KubeObject, ManagedFieldsEntry } from "../../api/kinds/object.js";
 import { encodeAt, timestamp } from "./objects.js";
 import type { Services } from "./types.js";
 

@@ -1,8 +1,8 @@
-import { quote } from "../../apimachinery/field.js";
-import { type FieldSelector, FieldSelectorError, parseFieldSelector } from "../../kinds/fields.js";
-import type { Kind } from "../../kinds/kind.js";
-import { parseLabelSelector, type Selector, SelectorError } from "../../kinds/labels.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { quote } from "../../api/machinery/field.js";
+import { type FieldSelector, FieldSelectorError, parseFieldSelector } from "../../api/kinds/fields.js";
+import type { Kind } from "../../api/kinds/kind.js";
+import { parseLabelSelector, type Selector, SelectorError } from "../../api/kinds/labels.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { badRequest } from "../errors.js";
 
 /** Which objects a list, a watch or a deletecollection selects. */

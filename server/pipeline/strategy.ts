@@ -1,10 +1,10 @@
-import { sameJson } from "../../kinds/gofmt.js";
-import { type FieldError, findSome } from "../../apimachinery/field.js";
-import type { FieldRules, Kind, PrepareContext, ViewSubresource } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { SPEC_AND_METADATA, VIEW_VERBS } from "../../kinds/status.js";
-import { validateCommonFields, validateKubeObjectMeta, validateNamesAgain, validateObjectMeta } from "../../kinds/validation/metadata.js";
-import { type NameRule, nameIsDNSSubdomain, nameIsPathSegment } from "../../apimachinery/names.js";
+import { sameJson } from "../../api/kinds/go-fmt.js";
+import { type FieldError, findSome } from "../../api/machinery/field.js";
+import type { FieldRules, Kind, PrepareContext, ViewSubresource } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { SPEC_AND_METADATA, VIEW_VERBS } from "../../api/kinds/status.js";
+import { validateCommonFields, validateKubeObjectMeta, validateNamesAgain, validateObjectMeta } from "../../api/kinds/validation/metadata.js";
+import { type NameRule, nameIsDNSSubdomain, nameIsPathSegment } from "../../api/machinery/names.js";
 import { canonicalize, equalIgnoringEmpty } from "./objects.js";
 
 /** The strategy of a kind, with defaults where the kind defines nothing. Source: the strategies under pkg/registry and rest.Before{Create,Update}. */

@@ -1,6 +1,6 @@
-import type { KindCatalogue } from "../../kinds/catalogue.js";
-import type { Kind } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import type { Kind } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import type { Draft, KeyValue, Store, StoreView } from "../../storage/store.js";
 import type { Authenticator } from "../auth/authenticator.js";
 import type { Authorizer } from "../auth/authorizer.js";

@@ -1,11 +1,11 @@
-import { isConvertedOutside, type Kind, storagePrefix, storedKind } from "../../kinds/kind.js";
+import { isConvertedOutside, type Kind, storagePrefix, storedKind } from "../../api/kinds/kind.js";
 import { CompactedError, type KeyValue, type StoreEvent, type Watcher } from "../../storage/store.js";
 import { type ApiError, bareError, expired, tooLargeResourceVersion } from "../errors.js";
 import { encodeAt, toServedEntry, ensureConverted, decodeEntry } from "./objects.js";
 import type { SelectedCollection, Selection } from "./selection.js";
 import type { Services } from "./types.js";
-import { parseResourceVersion } from "./version.js";
-import { type WatchReader, WatchConversionQueue } from "./watchorder.js";
+import { parseResourceVersion } from "./resource-version.js";
+import { type WatchReader, WatchConversionQueue } from "./watch-conversion-queue.js";
 
 /** One event of a watch. */
 export interface WatchItem {

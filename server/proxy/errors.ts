@@ -1,6 +1,6 @@
 /** Errors of connections to proxied servers, with Go's text. Sources: net, net/http. */
-import { quote } from "../../apimachinery/field.js";
-import type { ProxyLocation } from "./places.js";
+import { quote } from "../../api/machinery/field.js";
+import type { ProxyLocation } from "./location.js";
 
 const DIALLED: Readonly<Record<string, string>> = {
   ECONNREFUSED: "connect: connection refused",

@@ -5,7 +5,7 @@ import { connect as connectTls } from "node:tls";
 import type { StreamingRuntime } from "../streams/pods.js";
 import { dialError, formatHost, portOf } from "./errors.js";
 import { type ProxyHeaders, sortHeaders } from "./headers.js";
-import type { ProxyLocation } from "./places.js";
+import type { ProxyLocation } from "./location.js";
 
 const MAX_HEAD_BYTES = 1024 * 1024;
 const LAST_PORT = 65535;

@@ -2,12 +2,12 @@
 import type { IncomingMessage } from "node:http";
 import path from "node:path";
 import type { Readable } from "node:stream";
-import { hasBodyHeaders } from "../http/receivebody.js";
-import { type ProxyCall, toProxyResponse, sendProxyResponse } from "./answer.js";
+import { hasBodyHeaders } from "../http/receive-body.js";
+import { type ProxyCall, toProxyResponse, sendProxyResponse } from "./response.js";
 import { responseError } from "./errors.js";
 import { sendProxyRequest, ProxyDialError, type ProxyExchange, type ProxyTransport } from "./exchange.js";
 import { readRequestHeaders, type ProxyHeaders, toForwardedHeaders } from "./headers.js";
-import { serviceUnavailable } from "./places.js";
+import { serviceUnavailable } from "./location.js";
 
 interface ForwardTarget {
   /** Escaped. */

@@ -1,12 +1,12 @@
 /** Proxies requests to programs in the cluster: `pods/proxy`, `services/proxy` and `nodes/proxy`. Source: apimachinery pkg/util/proxy UpgradeAwareHandler. */
-import { escapePath } from "../../apimachinery/url.js";
+import { escapePath } from "../../api/machinery/url.js";
 import { getUpgradeConnection } from "../http/upgrade.js";
 import type { PodCall } from "../streams/call.js";
-import { sendKubeletError } from "../streams/refusals.js";
+import { sendKubeletError } from "../streams/errors.js";
 import { normalizeProxyPath } from "./names.js";
 import { createTransport } from "./exchange.js";
 import { forward } from "./forward.js";
-import { resolveProxyLocation } from "./places.js";
+import { resolveProxyLocation } from "./location.js";
 import { upgrade } from "./upgrade.js";
 
 /**

@@ -1,6 +1,6 @@
 /** Rewrites links in an answer, so that they lead through the proxy. Source: apimachinery pkg/util/proxy, Transport.rewriteURL. */
 import path from "node:path";
-import { escapedPath, escapePath, type GoURL, parseURL, percent } from "../../apimachinery/url.js";
+import { escapedPath, escapePath, type GoURL, parseURL, percent } from "../../api/machinery/url.js";
 
 /** The origin of an answer. */
 export interface ProxyOrigin {

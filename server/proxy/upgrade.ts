@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { bareError } from "../errors.js";
 import type { UpgradeConnection } from "../http/upgrade.js";
-import type { ProxyCall } from "./answer.js";
+import type { ProxyCall } from "./response.js";
 import { responseError } from "./errors.js";
 import { sendProxyRequest, ProxyDialError, type ProxyTransport } from "./exchange.js";
 import { readRequestHeaders, parseRawHeaders, removeHopByHop } from "./headers.js";

@@ -3,14 +3,14 @@
  * clusters also have several over one etcd. A thread handles one request at a time, starts when none is free, and ends after some idle time.
  */
 import type { FastifyReply, FastifyRequest } from "fastify";
-import { getRequestDeadline } from "../http/patience.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { getRequestDeadline } from "../http/deadline.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import type { KeyValue } from "../../storage/store.js";
 import { ApiError } from "../errors.js";
 import type { OffloadedWrite, PipelineReplicas, UserInfo } from "../pipeline/types.js";
 import type { ReplicaResponse, ReplicaRequest } from "./messages.js";
 import { ReplicaThread, type ReplicaThreadOptions } from "./thread.js";
-import { hasManyValues, isLarge } from "./weight.js";
+import { hasManyValues, isLarge } from "./cost.js";
 
 const METADATA = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1, application/json";
 

@@ -1,6 +1,6 @@
 /** The entry point of an API server's thread. */
 import { workerData } from "node:worker_threads";
-import { ReplicaChannel } from "./line.js";
+import { ReplicaChannel } from "./channel.js";
 import type { ReplicaSetup } from "./messages.js";
 import { createReplicaServer } from "./server.js";
 

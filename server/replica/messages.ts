@@ -7,14 +7,14 @@ import type { RequestAudit } from "../audit/index.js";
 import type { AuditLevel } from "../audit/policy.js";
 import { InvalidCredentialsError, type TokenAuthResult } from "../auth/authenticator.js";
 import type { TokenIssuer } from "../auth/serviceaccounts/index.js";
-import type { AdmissionMetrics } from "../counts/admission.js";
+import type { AdmissionMetrics } from "../metrics/admission.js";
 import { ApiError } from "../errors.js";
-import type { AdmissionSettings } from "../pipeline/admission/switches.js";
+import type { AdmissionSettings } from "../pipeline/admission/plugin-flags.js";
 import type { ServiceRanges } from "../pipeline/resources/services.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { SimulatedServiceError, WebhookConfigError, WebhookError } from "../webhooks/errors.js";
-import type { WebhookClient } from "../webhooks/post.js";
-import type { KubernetesVersion } from "../../kinds/releases/index.js";
+import type { WebhookClient } from "../webhooks/client.js";
+import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
 
 /** Settings that both servers need. */
 export interface ReplicaSettings {

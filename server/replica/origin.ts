@@ -1,12 +1,12 @@
 /** The functions of the server with the store, for the API server in a thread. */
-import { storagePrefix } from "../../kinds/kind.js";
+import { storagePrefix } from "../../api/kinds/kind.js";
 import type { WriteDecision, Draft, KeyValue, Store, StoreEvent, Watcher } from "../../storage/store.js";
-import type { AdmissionMetrics } from "../counts/admission.js";
+import type { AdmissionMetrics } from "../metrics/admission.js";
 import { fromReplicaText } from "../pipeline/objects.js";
 import type { Services } from "../pipeline/types.js";
-import type { WebhookClient } from "../webhooks/post.js";
+import type { WebhookClient } from "../webhooks/client.js";
 import type { TokenIssuer } from "../auth/serviceaccounts/index.js";
-import { listFingerprint } from "./mark.js";
+import { listFingerprint } from "./fingerprint.js";
 import type { ReplicaChange, WatchMessage, ReplicaOrigin, ReplicaWrite, SerializedEntry, SerializedEvent } from "./messages.js";
 import { textAt } from "./store.js";
 

@@ -5,7 +5,7 @@ import { createApiServer } from "../apiserver.js";
 import type { RequestAudit } from "../audit/index.js";
 import { LEVELS, type AuditLevel } from "../audit/policy.js";
 import { createRoutes, type ServerContext, createServerContext, HTTP_SERVER_OPTIONS } from "../http/app.js";
-import type { ReplicaChannel } from "./line.js";
+import type { ReplicaChannel } from "./channel.js";
 import type { ReplicaResponse, ReplicaRequest, ReplicaSettings, AuditMessage } from "./messages.js";
 import { RemoteStore } from "./store.js";
 

@@ -6,8 +6,8 @@ import { decideBatch } from "../../storage/batch.js";
 import { StoredEntry } from "../../storage/entry.js";
 import { ChangeEvent } from "../../storage/event.js";
 import type { DecideWrite, KeyValue, StoreListOptions, ListResult, WriteOutcome, Store, StoreEvent, StoreView, Watcher, WatchOptions } from "../../storage/store.js";
-import type { ReplicaChannel } from "./line.js";
-import { listFingerprint } from "./mark.js";
+import type { ReplicaChannel } from "./channel.js";
+import { listFingerprint } from "./fingerprint.js";
 import type { ReplicaChange, WatchMessage, ReplicaWrite, SerializedEntry, SerializedEvent } from "./messages.js";
 
 /** The maximum number of cached entries and lists, with their parsed objects. */

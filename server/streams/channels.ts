@@ -1,7 +1,7 @@
 /** Several streams in the messages of one WebSocket: the first byte of each message is its channel. Source: streaming pkg/httpstream/wsstream Conn. */
 import { Readable, Writable } from "node:stream";
 import type { WireClock } from "./call.js";
-import { Backpressure } from "./valve.js";
+import { Backpressure } from "./backpressure.js";
 import type { WebSocket } from "./websocket.js";
 
 /** With v5, the client sends this byte and a channel's number to close the channel. */

@@ -1,17 +1,17 @@
 /** exec and attach. Sources: pkg/registry/core/pod/rest ExecREST and AttachREST, pkg/kubelet/server getExec and getAttach. */
-import type { Pod } from "../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { badRequest } from "../errors.js";
 import { getUpgradeConnection, getWebSocketConnection } from "../http/upgrade.js";
 import type { PodCall, StreamCall } from "./call.js";
 import { isRunning } from "./containers.js";
 import { attachOptions, execOptions } from "./options.js";
-import { checkNode, resolveContainer, getPod } from "./place.js";
+import { checkNode, resolveContainer, getPod } from "./location.js";
 import type { ContainerSession, CommandStreams, ContainerReference } from "./pods.js";
-import { sendKubeletError } from "./refusals.js";
+import { sendKubeletError } from "./errors.js";
 import { run } from "./run.js";
-import { TerminalSizes } from "./screen.js";
-import { socketClient, type StreamOptions } from "./socketclient.js";
-import { spdyClient } from "./spdyclient.js";
+import { TerminalSizes } from "./terminal-sizes.js";
+import { socketClient, type StreamOptions } from "./socket-client.js";
+import { spdyClient } from "./spdy-client.js";
 
 /** Checks that the pod has a node that can be reached. */
 export function checkPodHost({ services, name }: PodCall, pod: Pod): void {

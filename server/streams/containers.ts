@@ -1,5 +1,5 @@
 /** The kubelet's checks of a container before it returns a log or opens a stream. */
-import type { ContainerStatus, Pod, PodStatus } from "../../kinds/schema/api/core.v1.js";
+import type { ContainerStatus, Pod, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 
 const statusOf = ({ containerStatuses, initContainerStatuses, ephemeralContainerStatuses }: PodStatus, name: string): ContainerStatus | undefined =>
   [containerStatuses, initContainerStatuses, ephemeralContainerStatuses].map((all) => all?.find((status) => status.name === name)).find((found) => found);

@@ -1,13 +1,13 @@
 /** The kubelet's endpoints for streams: `/exec`, `/attach`, `/portForward` and `/run`. Sources: pkg/kubelet/server/server.go, pkg/kubelet/kubelet_pods.go. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Pod } from "../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import type { StreamReply, StreamCall } from "./call.js";
 import { attachTo, execIn } from "./command.js";
 import { isRunning } from "./containers.js";
 import { collectOutput } from "./output.js";
 import type { ContainerReference } from "./pods.js";
 import { isChannelRequest, forwardTo } from "./portforward.js";
-import { sendKubeletError, errorMessage } from "./refusals.js";
+import { sendKubeletError, errorMessage } from "./errors.js";
 
 interface NodeCall extends StreamCall {
   /** One of the node's pods. */

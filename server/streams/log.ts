@@ -6,9 +6,9 @@ import { getWebSocketConnection } from "../http/upgrade.js";
 import type { PodCall } from "./call.js";
 import { validateContainerLogStatus } from "./containers.js";
 import { logOptions } from "./options.js";
-import { checkNode, resolveContainer, getPod } from "./place.js";
+import { checkNode, resolveContainer, getPod } from "./location.js";
 import type { LogStream } from "./pods.js";
-import { toLogError } from "./refusals.js";
+import { toLogError } from "./errors.js";
 import { openWebSocket } from "./websocket.js";
 
 export async function sendLog(call: PodCall): Promise<void> {

@@ -1,7 +1,7 @@
 /** Parses the options in the URL of requests for a pod's subresources. */
-import { type FieldError, forbidden, invalid as invalidField } from "../../apimachinery/field.js";
-import type { PodAttachOptions, PodLogOptions } from "../../kinds/schema/api/core.v1.js";
-import { canonicalTime, TimeError } from "../../kinds/time.js";
+import { type FieldError, forbidden, invalid as invalidField } from "../../api/machinery/field.js";
+import type { PodAttachOptions, PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
+import { canonicalTime, TimeError } from "../../api/kinds/time.js";
 import { badRequest, invalid } from "../errors.js";
 import { booleanParameter, integerParameter } from "../http/query.js";
 

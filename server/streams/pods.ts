@@ -1,6 +1,6 @@
 /** The functions for running pods that the API server needs. `cluster/` provides them; without them, requests for logs and streams are refused. */
 import type { Duplex, Readable, Writable } from "node:stream";
-import type { PodLogOptions } from "../../kinds/schema/api/core.v1.js";
+import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 
 /** One container of a pod that exists. */
 export interface ContainerReference {

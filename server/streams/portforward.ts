@@ -1,17 +1,17 @@
 /** Port forwarding to pods. Sources: pkg/registry/core/pod/rest PortForwardREST, streaming portforward, containerd's portForward. */
 import type { Duplex } from "node:stream";
-import type { Pod } from "../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { badRequest } from "../errors.js";
 import { isWebSocketRequest, type UpgradeConnection, getUpgradeConnection, getWebSocketConnection } from "../http/upgrade.js";
 import type { PodCall, StreamCall } from "./call.js";
 import { checkPodHost } from "./command.js";
 import { hasSandbox } from "./containers.js";
 import { ports } from "./options.js";
-import { getPod } from "./place.js";
+import { getPod } from "./location.js";
 import type { ContainerReference } from "./pods.js";
-import { forwardChannels } from "./portchannels.js";
-import { PortStreams } from "./portstreams.js";
-import { sendKubeletError } from "./refusals.js";
+import { forwardChannels } from "./port-channels.js";
+import { PortStreams } from "./port-streams.js";
+import { sendKubeletError } from "./errors.js";
 import { SpdyConnection } from "./spdy/connection.js";
 import { openSpdy } from "./spdy/upgrade.js";
 import { openWebSocket, requestedProtocols, toDuplex } from "./websocket.js";

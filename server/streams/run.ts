@@ -4,8 +4,8 @@ import { finished } from "node:stream/promises";
 import type { WireClock } from "./call.js";
 import type { CommandOutcome } from "./outcome.js";
 import type { ContainerSession, TerminalSize, CommandStreams } from "./pods.js";
-import { errorMessage } from "./refusals.js";
-import type { TerminalSizes } from "./screen.js";
+import { errorMessage } from "./errors.js";
+import type { TerminalSizes } from "./terminal-sizes.js";
 
 /** The client's streams, for every protocol. */
 export interface StreamClient {

@@ -1,6 +1,6 @@
 /** The URL in a webhook's configuration. Sources: apiserver pkg/util/webhook/client.go hookClientConfig; client-go rest.Request URL. */
 import { posix } from "node:path";
-import { quote } from "../../apimachinery/field.js";
+import { quote } from "../../api/machinery/field.js";
 
 /** The address of a webhook in its configuration. Source: WebhookClientConfig of the API groups that have webhooks. */
 export interface WebhookAddress {

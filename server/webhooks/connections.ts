@@ -3,7 +3,7 @@ import { Agent, type ClientRequestArgs } from "node:http";
 import { connect, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { type ConnectionOptions, connect as connectSafely, type TLSSocket } from "node:tls";
-import { formatSocketAddresses, goError } from "./goerrors.js";
+import { formatSocketAddresses, goError } from "./go-errors.js";
 import { verifyServerCertificate, type WebhookTrust } from "./trust.js";
 
 /** The server to connect to. */

@@ -1,16 +1,16 @@
 /** Calls the conversion webhook of a definition. Source: apiextensions-apiserver pkg/apiserver/conversion/webhook_converter.go. */
-import { readConvertedObject } from "../../kinds/apiextensions/conversion/converted.js";
-import { ConversionReviewError, convertedObjects, reviewText, reviewVersion } from "../../kinds/apiextensions/conversion/review.js";
-import type { Conversion } from "../../kinds/kind.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { kindText } from "../../kinds/reviews.js";
-import type { WebhookConversion } from "../../kinds/schema/api/apiextensions.v1.js";
+import { readConvertedObject } from "../../api/kinds/apiextensions/conversion/converted.js";
+import { ConversionReviewError, convertedObjects, reviewText, reviewVersion } from "../../api/kinds/apiextensions/conversion/review.js";
+import type { Conversion } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { kindText } from "../../api/kinds/reviews.js";
+import type { WebhookConversion } from "../../api/kinds/schema/api/apiextensions.v1.js";
 import { withSortedKeys } from "../codec/custom.js";
 import { storedText } from "../codec/encode.js";
 import { DecodeError } from "../codec/errors.js";
 import { bareError } from "../errors.js";
-import { parseWebhookResponse } from "./answer.js";
-import { SimulatedServiceError, type WebhookClient, WebhookError } from "./post.js";
+import { parseWebhookResponse } from "./response.js";
+import { SimulatedServiceError, type WebhookClient, WebhookError } from "./client.js";
 
 const TIMEOUT_SECONDS = 30;
 

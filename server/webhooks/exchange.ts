@@ -4,7 +4,7 @@ import type { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { type WebhookAgent, GoDialError, type ConnectionPeer } from "./connections.js";
 import { WebhookError } from "./errors.js";
-import { formatSocketAddresses, goError, MAX_HEADER_BYTES } from "./goerrors.js";
+import { formatSocketAddresses, goError, MAX_HEADER_BYTES } from "./go-errors.js";
 
 export interface WebhookCall {
   readonly method: "POST" | "GET";

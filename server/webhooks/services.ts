@@ -1,18 +1,18 @@
 /** Finds the address behind a webhook's service. Source: apiserver pkg/util/proxy ResolveCluster. */
 import type { Duplex } from "node:stream";
-import { service } from "../../kinds/core/service/index.js";
-import { endpointSlice } from "../../kinds/discovery/endpointslice/index.js";
-import { quote } from "../../apimachinery/field.js";
-import { storageKey, storagePrefix } from "../../kinds/kind.js";
-import type { ServiceSpec } from "../../kinds/schema/api/core.v1.js";
-import type { Endpoint } from "../../kinds/schema/api/discovery.v1.js";
+import { service } from "../../api/kinds/core/service/index.js";
+import { endpointSlice } from "../../api/kinds/discovery/endpointslice/index.js";
+import { quote } from "../../api/machinery/field.js";
+import { storageKey, storagePrefix } from "../../api/kinds/kind.js";
+import type { ServiceSpec } from "../../api/kinds/schema/api/core.v1.js";
+import type { Endpoint } from "../../api/kinds/schema/api/discovery.v1.js";
 import type { StreamingRuntime } from "../streams/pods.js";
 import type { StoreView } from "../../storage/store.js";
 import { decodeEntry } from "../pipeline/objects.js";
 import { GoDialError, unreachable } from "./connections.js";
 import { SimulatedServiceError } from "./errors.js";
-import { goError } from "./goerrors.js";
-import type { FindService } from "./post.js";
+import { goError } from "./go-errors.js";
+import type { FindService } from "./client.js";
 import { isLoopbackAddress, type ProgramAddress, parseProgramAddress, SERVED_AT } from "./programs.js";
 
 const SERVICE_NAME = "kubernetes.io/service-name";

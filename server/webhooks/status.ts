@@ -2,7 +2,7 @@
  * client-go's errors for answers without a 2xx code. Sources: client-go rest/request.go newUnstructuredResponseError, Result.Error;
  * errors.NewGenericServerResponse.
  */
-import { quote } from "../../apimachinery/field.js";
+import { quote } from "../../api/machinery/field.js";
 
 const TEXTS: Readonly<Record<number, string>> = {
   400: "the server rejected our request for an unknown reason",

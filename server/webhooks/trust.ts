@@ -1,9 +1,9 @@
 /** Verifies the certificates of webhooks. Sources: client-go transport rootCertPool; Go's crypto/x509 Certificate.Verify, whose order and errors these are. */
 import { X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type TLSSocket } from "node:tls";
-import { quote } from "../../apimachinery/field.js";
+import { quote } from "../../api/machinery/field.js";
 import { WebhookConfigError } from "./errors.js";
-import { verifyHostname } from "./names.js";
+import { verifyHostname } from "./hostname.js";
 
 /** The authorities in a caBundle, or the machine's. */
 export interface WebhookTrust {

@@ -2,7 +2,7 @@ import { entrySize } from "../entry.js";
 import { StorageError } from "../errors.js";
 import { ChangeEvent } from "../event.js";
 import { compareKeys } from "../keys.js";
-import type { LiveView, RevisionLog, LogState } from "../revisionlog.js";
+import type { LiveView, RevisionLog, LogState } from "../revision-log.js";
 import { type KeyValue, FIRST_REVISION, type StoreEvent } from "../store.js";
 
 /** A write with the entry that it replaced. The event itself is not kept, because its encodings are only for current watchers. */

@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import { StorageError } from "../errors.js";
-import { type NodeSqlite, openNodeSqlite } from "./builtin.js";
+import { type NodeSqlite, openNodeSqlite } from "./node-sqlite.js";
 import { type Libsql, openLibsql } from "./libsql.js";
 
 /** The interface of SQLite that a store uses, which is that of better-sqlite3. */

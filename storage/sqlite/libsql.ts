@@ -1,5 +1,5 @@
 import type { Database, SqliteStatement } from "./driver.js";
-import type { RowMapper } from "./builtin.js";
+import type { RowMapper } from "./node-sqlite.js";
 
 /** The parts of libsql that are used. Values are passed as one list, because libsql takes a single Buffer for a list of names. */
 export type Libsql = new (file: string, options: { readonly timeout: number }) => LibsqlDatabase;

@@ -1,15 +1,15 @@
 import { entrySize, StoredEntry } from "../entry.js";
 import { ChangeEvent } from "../event.js";
 import { compareKeys, prefixEnd } from "../keys.js";
-import type { LiveView, RevisionLog, LogState } from "../revisionlog.js";
+import type { LiveView, RevisionLog, LogState } from "../revision-log.js";
 import { MemoryLog } from "../memory/log.js";
 import { type KeyValue, FIRST_REVISION, type StoreEvent } from "../store.js";
 import type { Database, SqliteStatement } from "./driver.js";
-import { type DiskEntries, type DiskRow, RowReader } from "./filed.js";
-import { BEYOND_ALL_KEYS, type LiveOptions, readLiveEntries } from "./live.js";
+import { type DiskEntries, type DiskRow, RowReader } from "./disk-entries.js";
+import { BEYOND_ALL_KEYS, type LiveOptions, readLiveEntries } from "./live-entries.js";
 import { type OpenDatabase, toStorageError } from "./open.js";
 import type { FileReserve } from "./reserve.js";
-import { incrementalVacuum } from "./space.js";
+import { incrementalVacuum } from "./vacuum.js";
 import type { Wal } from "./wal.js";
 
 type EventRow = [revision: number, key: string, created: number, previous: number, deleted: number, value: Buffer, previousValue: Buffer | null];

@@ -1,15 +1,15 @@
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { StorageError } from "../errors.js";
-import { checkCopiedFile } from "./copied.js";
+import { checkCopiedFile } from "./copy-check.js";
 import { sqliteErrorCode, type Database, type SqliteDriver, driver } from "./driver.js";
 import { checkVersion, markFileOpen, fileIdentity, inspectFile, lockedError, foreignFileError, unwritableError } from "./file.js";
-import { readAhead } from "./readahead.js";
+import { readAhead } from "./read-ahead.js";
 import { FileReserve } from "./reserve.js";
 import { APPLICATION_ID, type SqliteSchema } from "./schema.js";
 import { firstSeal, writeSeal } from "./seal.js";
-import { enableIncrementalVacuum, vacuumIfMostlyFree } from "./space.js";
-import { inspectWal } from "./strange.js";
+import { enableIncrementalVacuum, vacuumIfMostlyFree } from "./vacuum.js";
+import { inspectWal } from "./inspect-wal.js";
 import { Wal } from "./wal.js";
 
 /** An open database that is locked for this process until `close`. */

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import type { Database } from "./driver.js";
 import { newSealId, readSeal, writeSeal } from "./seal.js";
-import { sealedBytes } from "./strange.js";
+import { sealedBytes } from "./inspect-wal.js";
 
 /** The size at which the WAL is copied into the file: large enough that the fsync does not matter, small enough that a restart after a crash is quick. */
 const WAL_BYTES = 16 * 1024 * 1024;

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { expect, it } from "vitest";
-import { attribute, requestFor, requestKey, stringValue } from "../kinds/certificates/build.js";
+import { attribute, requestFor, requestKey, stringValue } from "../api/kinds/certificates/build.js";
 import { acceptance, Kubectl } from "../support/kubectl.js";
 
 const ORGANISATION = "2.5.4.10";

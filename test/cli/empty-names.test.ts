@@ -4,7 +4,7 @@ import path from "node:path";
 import type { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { commandsFor } from "../../cli/commands.js";
-import { forgetLab } from "../../cli/lab/forget.js";
+import { forgetLab } from "../../labs/engine/forget.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import { STOPPED } from "../../kubelet/node/status.js";
 

@@ -9,10 +9,10 @@ import { commandsFor } from "../../cli/commands.js";
 import { explain } from "../../cli/errors.js";
 import { readDescription } from "../../cli/load/description.js";
 import { warn } from "../../cli/print.js";
-import { createClientCaProvider } from "../../cluster/clientca.js";
+import { createClientCaProvider } from "../../cluster/identity/client-ca.js";
 import { startCluster } from "../../cluster/index.js";
-import { readNodePools } from "../../cluster/nodepools.js";
-import { tokenSettings } from "../../cluster/serviceaccounts.js";
+import { readNodePools } from "../../cluster/options/node-pools.js";
+import { tokenSettings } from "../../cluster/identity/service-accounts.js";
 import { generateCertificates } from "../../server/auth/ca.js";
 
 let folder = "";

@@ -5,7 +5,7 @@ import { written } from "../../cli/print.js";
 import { isWanted, formatRequest as coloured } from "../../cli/requests.js";
 import type { AuditEvent } from "../../cluster/index.js";
 import { requestRoutes } from "../../cluster/control/requests.js";
-import { KindCatalogue } from "../../kinds/catalogue.js";
+import { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { AuditBroadcaster } from "../../server/audit/index.js";
 
 const shown = (event: AuditEvent): string =>

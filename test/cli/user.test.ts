@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { connect } from "../../cli/api.js";
-import { renderUserKubeconfig } from "../../cluster/kubeconfig/index.js";
+import { renderUserKubeconfig } from "../../client/kubeconfig/index.js";
 import { authority, issue } from "../support/pki.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 

@@ -20,7 +20,7 @@ beforeAll(async () => {
     env: { HOME: home },
   });
   await cluster.shows(/export KUBECONFIG=/);
-  const { readKubeconfig } = await import("../../cluster/access.js");
+  const { readKubeconfig } = await import("../../client/kubeconfig/server-access.js");
   const { url, ca, token } = await readKubeconfig(path.join(home, "state/kubeconfig"));
   const api = new Api(url, { ca: String(ca), token: token ?? "" });
   const made = await api.ask("POST", "/apis/apps/v1/namespaces/default/statefulsets", { body: set("StatefulSet", "web", { annotations: tell("exit", "1") }) });

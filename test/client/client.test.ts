@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createClient, createInformers } from "../../client/index.js";
-import { DeferredInitialSync } from "../../client/oldobjects.js";
-import { world } from "../pipeline/world.js";
+import { DeferredInitialSync } from "../../client/deferred-initial-sync.js";
+import { world } from "../server/pipeline/world.js";
 import { describeClient, MAPS } from "./contract.js";
 
 describeClient("in the same process", ({ services }) => {

@@ -1,8 +1,8 @@
 /** What holds for every `Client` and every `Informers`, wherever the API server is. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Client, type Informers, isAlreadyExists, isConflict, isInvalid, isNotFound } from "../../client/index.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { podSpec, type World, world } from "../pipeline/world.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { podSpec, type World, world } from "../server/pipeline/world.js";
 import { waitFor } from "../support/wait-for.js";
 
 export const MAPS = { group: "", version: "v1", resource: "configmaps" };

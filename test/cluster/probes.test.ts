@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../cluster/index.js";
-import type { ManualTime } from "../../cluster/time.js";
+import type { ManualTime } from "../../cluster/time/settle.js";
 import { issue } from "../support/pki.js";
 import { WAIT_MS } from "../support/wait-for.js";
 

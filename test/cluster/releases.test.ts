@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { startCluster } from "../../cluster/index.js";
-import { findRelease } from "../../kinds/releases/index.js";
+import { findRelease } from "../../api/kinds/releases/index.js";
 import { scratch } from "../storage/helpers.js";
 import { type Wired, wire } from "../support/cluster.js";
 import type { Doc } from "../support/http.js";

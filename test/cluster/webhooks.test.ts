@@ -1,8 +1,8 @@
 import { request } from "node:https";
 import { afterEach, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../cluster/index.js";
-import type { ClusterOptions } from "../../cluster/options.js";
-import type { KubeObject } from "../../kinds/object.js";
+import type { ClusterOptions } from "../../cluster/options/index.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { generateCertificates } from "../../server/auth/ca.js";
 import { type Hook, type Webhook, webhook } from "../support/webhook.js";
 

@@ -1,5 +1,5 @@
 /** Writes a cluster into a kubeconfig again and again, each time at another port, until it is killed. */
-import { writeKubeconfig } from "../../cluster/kubeconfig/index.js";
+import { writeKubeconfig } from "../../client/kubeconfig/index.js";
 
 const [file, state] = process.argv.slice(2);
 async function write(): Promise<never> {

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { networkInterfaces } from "node:os";
 import { afterEach, describe, expect, it } from "vitest";
-import { silentLog } from "../../controllers/runtime/context.js";
+import { silentLog } from "../../client/component/context.js";
 import { type DnsResponder, startDns } from "../../dns/index.js";
 import { FakeInformers, namespace, service, slice } from "./support.js";
 

@@ -9,7 +9,7 @@ import { type AnswerOptions, answer, DEFAULT_OPTIONS } from "../../dns/plugins/k
 import type { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { type DnsAddress, formatAddress } from "../../dns/wire/address.js";
 import { OPAQUE, type DnsQuestion, RCODE, type RecordData, type ResourceRecord, TYPE, typeOf } from "../../dns/wire/records.js";
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 
 export const namespace = (name: string): KubeObject => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } });
 

@@ -5,7 +5,7 @@ import { kubernetes } from "../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { formatAddress } from "../../dns/wire/address.js";
 import { type DnsAnswer, type ResourceRecord, TYPE } from "../../dns/wire/records.js";
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { namespace, PEER, put, question, service, slice } from "./support.js";
 
 const D = "default.svc.cluster.local";

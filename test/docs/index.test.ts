@@ -1,6 +1,6 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { projectFiles, read } from "../presubmit/files.js";
+import { projectFiles, read } from "../repository/files.js";
 
 const files = projectFiles();
 const pages = files.filter((file) => file.endsWith(".md") && !file.startsWith("labs/"));
@@ -42,7 +42,7 @@ describe("links to headings", () => {
 describe("files and folders", () => {
   const top = new Set(files.map((file) => file.split("/")[0]));
   it.each(["ARCHITECTURE.md", "CONTRIBUTING.md", "docs/one-apply.md"])("that %s names exist", (page) => {
-    // such as `kinds/registry.ts`, and not `kinds/<group>/`
+    // such as `api/kinds/registry.ts`, and not `kinds/<group>/`
     const named = [...read(page).matchAll(/`([\w.-]+\/[\w./-]*)`/g)].map(([, name]) => name.replace(/\/$/, "")).filter((name) => top.has(name.split("/")[0]));
     expect(named.length).toBeGreaterThan(0);
     expect(named.filter((name) => !files.some((file) => file === name || file.startsWith(`${name}/`)))).toEqual([]);

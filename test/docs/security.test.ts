@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { upCommand } from "../../cli/up.js";
-import { read } from "../presubmit/files.js";
-import { HOME, JSON_PATCH, type Method, type More, wired } from "../wire/support.js";
+import { read } from "../repository/files.js";
+import { HOME, JSON_PATCH, type Method, type More, wired } from "../server/http/support.js";
 
 const text = read("SECURITY.md");
 

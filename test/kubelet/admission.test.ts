@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ResourceRef } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
-import { onePod, PODS, startOver } from "./onepod.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { onePod, PODS, startOver } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const NODES: ResourceRef = { group: "", version: "v1", resource: "nodes" };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import type { Pace } from "../../kubelet/index.js";
-import { onePod, PODS, startOver, statusOf } from "./onepod.js";
+import { onePod, PODS, startOver, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const change = async (w: World, spec: (old: KubeObject["spec"]) => object): Promise<void> => {

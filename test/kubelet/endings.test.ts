@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readCommand } from "../../kubelet/command.js";
 import type { Pace } from "../../kubelet/index.js";
-import { onePod, PODS, statusOf } from "./onepod.js";
+import { onePod, PODS, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const OF_JOB = { ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "j", uid: "u", controller: true }] };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Informers, ResourceRef } from "../../client/client.js";
-import { NODES, PODS } from "../../controllers/runtime/api.js";
-import type { ControllerContext } from "../../controllers/runtime/types.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { NODES, PODS } from "../../client/api.js";
+import type { ControllerContext } from "../../client/component/types.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { createKubelet, defaultNodes } from "../../kubelet/index.js";
 import { World } from "./world.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ResourceRef } from "../../client/client.js";
-import { onePod, PODS, startOver, statusOf } from "./onepod.js";
+import { onePod, PODS, startOver, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const NODES: ResourceRef = { group: "", version: "v1", resource: "nodes" };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ResourceRef } from "../../client/client.js";
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { createImageBehaviour } from "../../kubelet/behaviour.js";
 import { type Behaviour, createKubelet, defaultNodes, type Pace } from "../../kubelet/index.js";
 import { World } from "./world.js";

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { NODES, type Node } from "../../controllers/runtime/api.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { NODES, type Node } from "../../client/api.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { createNetwork } from "../../kubelet/network.js";
 import { runNodes } from "../../kubelet/node/index.js";
 import { STOPPED } from "../../kubelet/node/status.js";
-import { NEWEST } from "../../kinds/releases/index.js";
+import { NEWEST } from "../../api/kinds/releases/index.js";
 import { World } from "./world.js";
 
 const LEASES = { group: "coordination.k8s.io", version: "v1", resource: "leases" };

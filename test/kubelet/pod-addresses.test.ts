@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { NODES, PODS } from "../../controllers/runtime/api.js";
+import { NODES, PODS } from "../../client/api.js";
 import { createKubelet, defaultNodes } from "../../kubelet/index.js";
 import { createNetwork } from "../../kubelet/network.js";
 import { World } from "./world.js";

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { Pod } from "../../controllers/runtime/api.js";
-import type { Probe } from "../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
+import type { Probe } from "../../api/kinds/schema/api/core.v1.js";
 import { type Failing, createImageBehaviour } from "../../kubelet/behaviour.js";
 import type { ProbeResult } from "../../kubelet/inside/asking.js";
 import type { Runner } from "../../kubelet/inside/runner.js";
 import { nextProbe } from "../../kubelet/prober.js";
-import { type ContainerRuntime, newRuntime, PROBES, type ProbeType, startContainer } from "../../kubelet/runtimemanager/runtime.js";
+import { type ContainerRuntime, newRuntime, PROBES, type ProbeType, startContainer } from "../../kubelet/runtime-manager/runtime.js";
 
 const START = Date.parse("2025-01-01T00:00:00Z");
 const NEVER_PASSES: Failing = { from: 0, until: Number.POSITIVE_INFINITY };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { onePod, statusOf } from "./onepod.js";
+import { onePod, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const HTTP = { httpGet: { path: "/", port: 80 }, periodSeconds: 5, failureThreshold: 2 };

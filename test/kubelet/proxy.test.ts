@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { createInformers } from "../../client/informers.js";
 import { createAddresses } from "../../kubelet/addresses.js";
 import { createProxy, type ServiceProxy } from "../../kubelet/proxy.js";
-import { world } from "../pipeline/world.js";
+import { world } from "../server/pipeline/world.js";
 
 const WEB = "10.96.0.9";
 const LOCAL = "10.96.0.12";

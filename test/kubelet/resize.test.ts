@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../kinds/object.js";
-import { onePod, PODS, startOver, statusOf } from "./onepod.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { onePod, PODS, startOver, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 const both = (cpu: string, memory: string): object => ({ requests: { cpu, memory }, limits: { cpu, memory } });

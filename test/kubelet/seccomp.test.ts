@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { validateSeccompProfile } from "../../kubelet/runtimemanager/seccomp.js";
+import { validateSeccompProfile } from "../../kubelet/runtime-manager/seccomp.js";
 
 const local = (localhostProfile: string) => ({ seccompProfile: { type: "Localhost", localhostProfile } });
 const missing = (path: string): string =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createServing, type ServingOptions } from "../../kubelet/serving.js";
-import { SystemError } from "../../programs/errors.js";
+import { SystemError } from "../../containers/errors.js";
 
 const ID = "[0-9a-f]{64}";
 const REFUSED = "IPv4: dial tcp4 127.0.0.1:81: connect: connection refused IPv6 dial tcp6 \\[::1\\]:81: connect: connection refused ";

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import type { Pod } from "../../controllers/runtime/api.js";
-import { podRequirements } from "../../kinds/core/pod/requirements.js";
-import type { KubeObject } from "../../kinds/object.js";
+import type { Pod } from "../../client/api.js";
+import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { canonicalImage, imageID, pullsAlways } from "../../kubelet/identity.js";
 import { createNetwork } from "../../kubelet/network.js";
 import { needsStatus, nodeStatus } from "../../kubelet/node/status.js";
-import { newRuntime, startContainer, stopContainer } from "../../kubelet/runtimemanager/runtime.js";
-import { podPhase } from "../../kubelet/statusmanager/status.js";
+import { newRuntime, startContainer, stopContainer } from "../../kubelet/runtime-manager/runtime.js";
+import { podPhase } from "../../kubelet/status-manager/status.js";
 
 const DIGEST = `sha256:${"0123456789abcdef".repeat(4)}`;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { exitOf } from "../../kubelet/told.js";
-import { onePod, statusOf } from "./onepod.js";
+import { onePod, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
 /** A pod with these annotations (their common prefix left out) on a node, at pace instant. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Pod } from "../../controllers/runtime/api.js";
-import type { Container, ContainerState, ContainerStatus, PodStatus } from "../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
+import type { Container, ContainerState, ContainerStatus, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 import { sumOfUsage, usageOfContainers } from "../../kubelet/usage.js";
 
 const status = (name: string, state: ContainerState): ContainerStatus => ({ name, state, ready: true, restartCount: 0, image: "", imageID: "" });

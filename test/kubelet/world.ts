@@ -1,13 +1,13 @@
 import type { Client, ClientDeleteOptions, Informer, InformerHandler, Informers, ResourceClient, ResourceRef, WriteOptions } from "../../client/client.js";
-import { manualTime } from "../../cluster/time.js";
-import { createActivity } from "../../controllers/runtime/activity.js";
-import { WorkQueueMetrics } from "../../controllers/runtime/queuecounts.js";
-import { type ManualClock, manualClock } from "../../controllers/runtime/clock.js";
-import { createEventNameGenerator } from "../../controllers/runtime/eventnames.js";
-import { Heartbeats } from "../../controllers/runtime/heartbeats.js";
-import { createJournal } from "../../controllers/runtime/journal.js";
-import type { ControllerContext } from "../../controllers/runtime/types.js";
-import type { KubeObject } from "../../kinds/object.js";
+import { manualTime } from "../../cluster/time/settle.js";
+import { createActivity } from "../../client/component/activity.js";
+import { WorkQueueMetrics } from "../../client/workqueue/metrics.js";
+import { type ManualClock, manualClock } from "../../client/clock/clock.js";
+import { createEventNameGenerator } from "../../client/events/names.js";
+import { Heartbeats } from "../../client/component/heartbeats.js";
+import { createJournal } from "../../client/component/journal.js";
+import type { ControllerContext } from "../../client/component/types.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 
 /** An error as the API gives it, for the fake. */
 const failure = (code: number, reason: string, message: string): Error => Object.assign(new Error(message), { status: { code, reason, message } });

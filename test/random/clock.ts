@@ -1,5 +1,5 @@
 import { type Clock, type ManualClock, manualClock } from "../../cluster/index.js";
-import { steadyClock } from "../../controllers/runtime/steady-clock.js";
+import { steadyClock } from "../../client/clock/steady-clock.js";
 
 /** The clock of a cluster that runs in real time, on a machine whose time moves only by hand. */
 export interface SimulatedClock extends ManualClock {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { afterAll, describe, expect, it } from "vitest";
-import { ROOT } from "../presubmit/files.js";
+import { ROOT } from "../repository/files.js";
 
 const SCRIPT = path.join(ROOT, "scripts/e2e/run.mjs");
 

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
-import { ROOT, read } from "../presubmit/files.js";
+import { ROOT, read } from "../repository/files.js";
 
 const load = (file: string) => import(pathToFileURL(path.join(ROOT, "scripts/tools", file)).href);
 const script = (...args: string[]) =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { appOf, START, world } from "../pipeline/world.js";
+import { appOf, START, world } from "./pipeline/world.js";
 
 const made = await world();
 let ready = true;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { Kind } from "../../kinds/kind.js";
-import { KINDS } from "../../kinds/registry.js";
-import { structuralOf } from "../../kinds/apiextensions/structural.js";
-import type { JSONSchemaProps } from "../../kinds/schema/api/apiextensions.v1.js";
+import type { Kind } from "../../api/kinds/kind.js";
+import { KINDS } from "../../api/kinds/registry.js";
+import { structuralOf } from "../../api/kinds/apiextensions/structural.js";
+import type { JSONSchemaProps } from "../../api/kinds/schema/api/apiextensions.v1.js";
 import { createOpenApiDocuments } from "../../server/http/openapi/documents.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: documents are walked as they come

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { KINDS } from "../../kinds/registry.js";
-import { descriptions } from "../../kinds/schema/descriptions.js";
+import { KINDS } from "../../api/kinds/registry.js";
+import { descriptions } from "../../api/kinds/schema/descriptions.js";
 import { createOpenApiDocuments } from "../../server/http/openapi/documents.js";
 import { HASHES } from "../../server/http/openapi/hashes.js";
 

@@ -1,8 +1,8 @@
 import { gunzipSync } from "node:zlib";
 import Fastify, { type FastifyInstance } from "fastify";
 import { describe, expect, it } from "vitest";
-import { KindCatalogue } from "../../kinds/catalogue.js";
-import { KINDS } from "../../kinds/registry.js";
+import { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { KINDS } from "../../api/kinds/registry.js";
 import { openApiHandler } from "../../server/http/openapi.js";
 
 function serve(kinds = new KindCatalogue()): FastifyInstance {

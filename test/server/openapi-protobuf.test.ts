@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { KINDS } from "../../kinds/registry.js";
-import { descriptions } from "../../kinds/schema/descriptions.js";
-import { facts } from "../../kinds/schema/index.js";
+import { KINDS } from "../../api/kinds/registry.js";
+import { descriptions } from "../../api/kinds/schema/descriptions.js";
+import { facts } from "../../api/kinds/schema/index.js";
 import { createOpenApiDocuments } from "../../server/http/openapi/documents.js";
 import { encode, yaml } from "../../server/http/openapi/protobuf/encode.js";
 import { V2_MESSAGES } from "../../server/http/openapi/protobuf/v2.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ALL_VERBS, type Kind } from "../../kinds/kind.js";
-import { KINDS } from "../../kinds/registry.js";
+import { ALL_VERBS, type Kind } from "../../api/kinds/kind.js";
+import { KINDS } from "../../api/kinds/registry.js";
 import { type OpenApiDocuments, createOpenApiDocuments } from "../../server/http/openapi/documents.js";
 import type { OpenApiDocument } from "../../server/http/openapi/model.js";
 

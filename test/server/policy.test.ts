@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ensurePolicy } from "../../server/auth/rbac/bootstrap.js";
-import { START, world } from "../pipeline/world.js";
+import { START, world } from "./pipeline/world.js";
 
 const AUTO = "rbac.authorization.kubernetes.io/autoupdate";
 

@@ -1,7 +1,7 @@
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { type CpuProfile, toPprof } from "../../server/http/pprof/profile.js";
-import { appOf, world } from "../pipeline/world.js";
+import { appOf, world } from "./pipeline/world.js";
 
 const frame = (functionName: string) => ({ functionName, url: "file:///x.js", lineNumber: 9 });
 const PROFILE: CpuProfile = {

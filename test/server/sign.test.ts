@@ -2,13 +2,13 @@
 import "node:tls";
 import { X509Certificate } from "node:crypto";
 import { beforeAll, describe, expect, it } from "vitest";
-import { seededRandom } from "../../cluster/random.js";
-import { parseCertificateRequest } from "../../kinds/certificates/request.js";
-import { context, element, oid, sequence, set } from "../../kinds/certificates/write.js";
+import { seededRandom } from "../../cluster/components/random.js";
+import { parseCertificateRequest } from "../../api/kinds/certificates/request.js";
+import { context, element, oid, sequence, set } from "../../api/kinds/certificates/write.js";
 import { type Certificates, generateCertificates } from "../../server/auth/ca.js";
 import { signRequest } from "../../server/auth/sign.js";
-import { attribute, requestFor, STRING_TYPES, type StringType, stringValue } from "../kinds/certificates/build.js";
-import { EC, ED25519, pem, SERVING } from "../kinds/certificates/samples.js";
+import { attribute, requestFor, STRING_TYPES, type StringType, stringValue } from "../api/kinds/certificates/build.js";
+import { EC, ED25519, pem, SERVING } from "../api/kinds/certificates/samples.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const YEAR = 365 * 24 * 3600;

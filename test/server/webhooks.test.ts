@@ -2,13 +2,13 @@ import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { generateCertificates } from "../../server/auth/ca.js";
-import { parseServiceOverrides } from "../../cluster/services.js";
-import { goError } from "../../server/webhooks/goerrors.js";
-import { verifyHostname } from "../../server/webhooks/names.js";
-import { createWebhookClient, SimulatedServiceError, type WebhookAddress } from "../../server/webhooks/post.js";
+import { parseServiceOverrides } from "../../cluster/network/service-overrides.js";
+import { goError } from "../../server/webhooks/go-errors.js";
+import { verifyHostname } from "../../server/webhooks/hostname.js";
+import { createWebhookClient, SimulatedServiceError, type WebhookAddress } from "../../server/webhooks/client.js";
 import { SERVED_AT } from "../../server/webhooks/programs.js";
 import { createServiceResolver, type ServiceRouting } from "../../server/webhooks/services.js";
-import { world } from "../pipeline/world.js";
+import { world } from "./pipeline/world.js";
 import { httpProxy } from "../support/proxy.js";
 import { type Hook, type Webhook, webhook } from "../support/webhook.js";
 

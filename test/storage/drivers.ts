@@ -1,4 +1,4 @@
-import { type NodeSqlite, openNodeSqlite } from "../../storage/sqlite/builtin.js";
+import { type NodeSqlite, openNodeSqlite } from "../../storage/sqlite/node-sqlite.js";
 import { type DriverCandidate, candidates, chooseDriver, sqliteErrorCode, type Database, type SqliteDriver, driver } from "../../storage/sqlite/driver.js";
 
 const NUMBERS: Readonly<Record<string, number>> = {

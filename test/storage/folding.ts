@@ -1,5 +1,5 @@
 import type { OpenedStore } from "../../storage/index.js";
-import { LogStore } from "../../storage/logstore.js";
+import { LogStore } from "../../storage/log-store.js";
 import { SqliteLog } from "../../storage/sqlite/log.js";
 import { type OpenOptions, openDatabase } from "../../storage/sqlite/open.js";
 import { schema } from "../../storage/sqlite/schema.js";

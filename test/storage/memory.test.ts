@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { describe, expect, it } from "vitest";
 import { CompactedError } from "../../storage/index.js";
-import { LogStore } from "../../storage/logstore.js";
+import { LogStore } from "../../storage/log-store.js";
 import { MemoryLog } from "../../storage/memory/log.js";
 import { contents, put, record, scratch } from "./helpers.js";
 

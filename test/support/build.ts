@@ -5,7 +5,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { inject } from "vitest";
 import type { TestProject } from "vitest/node";
-import { ROOT } from "../presubmit/files.js";
+import { ROOT } from "../repository/files.js";
 
 const { isCurrent } = await import(pathToFileURL(path.join(ROOT, "scripts/current.mjs")).href);
 

@@ -1,6 +1,6 @@
 import { fromBinary, fromJson, toBinary, toJson } from "@bufbuild/protobuf";
 import { Client, credentials, Metadata, type ServiceError } from "@grpc/grpc-js";
-import { Control as ControlService } from "../../grpc/generated/mockube/v1/control_pb.js";
+import { Control as ControlService } from "../../api/grpc/generated/mockube/v1/control_pb.js";
 import type { Doc } from "./http.js";
 
 /** A client of the control API, generated from its .proto file like a user's, with messages as JSON. */

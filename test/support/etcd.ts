@@ -3,7 +3,7 @@ import path from "node:path";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { Client, credentials, type ServiceError } from "@grpc/grpc-js";
 import type { Cluster } from "../../cluster/index.js";
-import { file_etcd_api_etcdserverpb_rpc as rpc } from "../../grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import { file_etcd_api_etcdserverpb_rpc as rpc } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import type { Doc } from "./http.js";
 
 /** A client of etcd's API, with messages in protobuf's types: bytes, and numbers as bigint. */

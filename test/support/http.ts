@@ -1,6 +1,6 @@
 import https from "node:https";
 import tls from "node:tls";
-import type { KubeObject } from "../../kinds/object.js";
+import type { KubeObject } from "../../api/kinds/object.js";
 import { WAIT_MS } from "./wait-for.js";
 
 /** A JSON document from the API server. */

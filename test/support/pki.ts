@@ -1,6 +1,6 @@
 /** Makes certificate authorities for tests, and the certificates that they issue. */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
-import { bitString, element, oid, sequence, set, TRUE, unsigned } from "../../kinds/certificates/write.js";
+import { bitString, element, oid, sequence, set, TRUE, unsigned } from "../../api/kinds/certificates/write.js";
 import type { KeyAndCert } from "../../server/auth/ca.js";
 import { type CertificateExtension, parseIssuer, writeCertificate } from "../../server/auth/certificate.js";
 

@@ -1,7 +1,7 @@
 /** Optional programs that some tests need. A test is skipped if its program is missing, and CI fails on a skipped test. */
 import type { Reporter, TestModule } from "vitest/node";
-import { CHROMIUM } from "../../bench/browser.js";
-import { findProgram } from "../../bench/program.js";
+import { CHROMIUM } from "../../scripts/bench/browser.js";
+import { findProgram } from "../../scripts/bench/program.js";
 
 const TOOLS = ["kubectl", "dig", "curl", "openssl", "timeout", "chromium"] as const;
 export type Tool = (typeof TOOLS)[number];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type ObjectSummary, keyOf, summaryKey, parseSummaryKey, type PodSummary } from "../../ui/film/glimpse.js";
+import { type ObjectSummary, keyOf, summaryKey, parseSummaryKey, type PodSummary } from "../../ui/film/summary.js";
 import { belongingTo } from "../../ui/picture/belonging.js";
 import { ingressesIn } from "../../ui/picture/ingresses.js";
 import { relationsOf } from "../../ui/picture/relations.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type FilmChange, Film } from "../../ui/film/film.js";
-import type { NodeObjectSummary } from "../../ui/film/glimpse.js";
+import type { NodeObjectSummary } from "../../ui/film/summary.js";
 import { momentsOf } from "../../ui/film/moments.js";
 
 const node = (name: string, ready = true): NodeObjectSummary => ({ kind: "Node", namespace: "", name, ready });

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CHROMIUM, openChromium } from "../../bench/browser.js";
+import { CHROMIUM, openChromium } from "../../scripts/bench/browser.js";
 import { mockube, type Started } from "../cli/mockube.js";
 import { barriersOn, troublesOf } from "../support/chromium.js";
 import { WAIT_MS } from "../support/wait-for.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type ObjectSummary, keyOf, summaryKey, type PodSummary, type PolicySummary } from "../../ui/film/glimpse.js";
+import { type ObjectSummary, keyOf, summaryKey, type PodSummary, type PolicySummary } from "../../ui/film/summary.js";
 import type { ShownReason } from "../../ui/film/told.js";
 import { belongingTo } from "../../ui/picture/belonging.js";
 import { mapsOf } from "../../ui/picture/map/map.js";

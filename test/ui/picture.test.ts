@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type ObjectSummary, summaryKey, type PodSummary, type WorkloadSummary } from "../../ui/film/glimpse.js";
+import { type ObjectSummary, summaryKey, type PodSummary, type WorkloadSummary } from "../../ui/film/summary.js";
 import { machinesOf } from "../../ui/picture/nodes.js";
 import { lookOf } from "../../ui/picture/pods.js";
 import { type ReasonSummary, summarizeReasons } from "../../ui/picture/reasons.js";

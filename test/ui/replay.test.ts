@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { Film, type FilmChange } from "../../ui/film/film.js";
-import { type ObjectSummary, summaryKey, type PodSummary } from "../../ui/film/glimpse.js";
+import { type ObjectSummary, summaryKey, type PodSummary } from "../../ui/film/summary.js";
 import { lastSeries } from "../../ui/film/moments.js";
 import { playerOf } from "../../ui/film/player.js";
 import { reasonsAt, toldAt, withTold } from "../../ui/film/told.js";

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { type ObjectSummary, summaryKey } from "../../ui/film/glimpse.js";
+import { type ObjectSummary, summaryKey } from "../../ui/film/summary.js";
 import type { WaitReasons } from "../../ui/film/told.js";
-import type { PageApi } from "../../ui/server.js";
+import type { PageApi } from "../../ui/api.js";
 import { lookForWaits } from "../../ui/waits.js";
 import { en } from "../../ui/words/en.js";
 

@@ -1,6 +1,6 @@
 /** Starts the teacher's board, and follows the class. */
 import { render } from "preact";
-import { PageRefusal, type PageApi } from "../server.js";
+import { PageRefusal, type PageApi } from "../api.js";
 import { Notice } from "../views/notice.js";
 import type { Board, LearnerRow } from "./state.js";
 import { BoardPage, type BoardState } from "./view.js";

@@ -1,6 +1,6 @@
 /** Asks for a learner's code, and opens the learner's page. */
 import { render } from "preact";
-import type { PageApi } from "../server.js";
+import type { PageApi } from "../api.js";
 import type { DoorAnswer } from "./state.js";
 import { type BoardWords, wordsFor } from "./words.js";
 

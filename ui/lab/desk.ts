@@ -1,6 +1,6 @@
 /** The actions of a lab's buttons. */
 import type { Actions } from "../actions.js";
-import type { PageApi } from "../server.js";
+import type { PageApi } from "../api.js";
 import type { TerminalScreen } from "../terminal/index.js";
 import type { Words } from "../words/index.js";
 import type { CheckResult, LabCourse, LabState, NoCourse, ExamSummary } from "./state.js";

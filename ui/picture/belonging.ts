@@ -1,6 +1,6 @@
 /** Finds what belongs to an object: what leads to its pods, and what these use. Pure. */
 import type { Scene } from "../film/film.js";
-import { keyOf } from "../film/glimpse.js";
+import { keyOf } from "../film/summary.js";
 import { ingressesIn } from "./ingresses.js";
 import { policiesIn } from "./policies.js";
 import { answeringIn } from "./services.js";

@@ -1,6 +1,6 @@
 /** Finds the hosts and paths of Ingresses, and the Services that they lead to. Pure. */
 import type { Scene } from "../film/film.js";
-import { type IngressSummary, keyOf } from "../film/glimpse.js";
+import { type IngressSummary, keyOf } from "../film/summary.js";
 
 export interface RoutePicture {
   /** The host with the path: `shop.example/cart`. */

@@ -1,6 +1,6 @@
 /** Groups pods by node. Pure. */
 import type { Scene } from "../film/film.js";
-import type { NodeObjectSummary, PodSummary } from "../film/glimpse.js";
+import type { NodeObjectSummary, PodSummary } from "../film/summary.js";
 import { type PodLook, lookOf } from "./pods.js";
 
 export interface NodePicture {

@@ -1,5 +1,5 @@
 /** Decides how a pod looks in the picture. */
-import type { PodSummary } from "../film/glimpse.js";
+import type { PodSummary } from "../film/summary.js";
 
 export type PodLook = "ready" | "starting" | "failing" | "ended" | "leaving" | "missing";
 

@@ -1,6 +1,6 @@
 /** Finds which pods NetworkPolicies select, and from where these may be reached. Pure. */
 import type { Scene } from "../film/film.js";
-import { keyOf, type LabelPairs, type LabelPicker, parseSummaryKey, type PodSummary, type PolicySummary, type ReachPeer } from "../film/glimpse.js";
+import { keyOf, type LabelPairs, type LabelPicker, parseSummaryKey, type PodSummary, type PolicySummary, type ReachPeer } from "../film/summary.js";
 import { topOf } from "./workloads.js";
 
 export interface PolicyPicture {

@@ -1,6 +1,6 @@
 /** Shortens the explanation of `mockube why` for users who see the picture: the cause comes first, then its effects. Pure. */
 import type { Scene } from "../film/film.js";
-import { keyOf } from "../film/glimpse.js";
+import { keyOf } from "../film/summary.js";
 import { lookOf } from "./pods.js";
 import type { Words } from "../words/index.js";
 

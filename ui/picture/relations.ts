@@ -1,6 +1,6 @@
 /** How objects belong to the one that the user has chosen. Pure. */
 import type { Scene } from "../film/film.js";
-import { parseSummaryKey } from "../film/glimpse.js";
+import { parseSummaryKey } from "../film/summary.js";
 import { picks } from "./policies.js";
 
 export type Relation = "managedBy" | "manages" | "runsOn" | "runs" | "reachedThrough" | "leadsTo" | "usedBy" | "storesIn";

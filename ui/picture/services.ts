@@ -1,6 +1,6 @@
 /** Finds the pods that answer for services. Pure. */
 import type { Scene } from "../film/film.js";
-import { keyOf, type ServiceSummary } from "../film/glimpse.js";
+import { keyOf, type ServiceSummary } from "../film/summary.js";
 
 export interface Answering {
   readonly key: string;

@@ -1,6 +1,6 @@
 /** Tells what changed at a moment of the past: the states of pods, workloads and Services, and what the cluster says about it. Pure. */
 import type { Film } from "../film/film.js";
-import { type EventSummary, type ObjectSummary, keyOf } from "../film/glimpse.js";
+import { type EventSummary, type ObjectSummary, keyOf } from "../film/summary.js";
 import { troubleOf } from "./nodes.js";
 import { lookOf, type PodLook } from "./pods.js";
 

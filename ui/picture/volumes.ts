@@ -1,6 +1,6 @@
 /** Finds what uses claims and volumes, and what became of volumes without a claim. Pure. */
 import type { Scene } from "../film/film.js";
-import { type ClaimSummary, keyOf, parseSummaryKey, type VolumeSummary } from "../film/glimpse.js";
+import { type ClaimSummary, keyOf, parseSummaryKey, type VolumeSummary } from "../film/summary.js";
 
 export type ClaimCondition = "bound" | "lost" | "leaving" | "waitsForPod" | "unbound";
 export type VolumeCondition = "kept" | "free" | "reserved" | "failed" | "leaving";

@@ -1,6 +1,6 @@
 /** Groups pods by workload, as the picture shows them. Pure. */
 import type { Scene } from "../film/film.js";
-import { type ClaimSummary, type ObjectSummary, keyOf, summaryKey, parseSummaryKey, type PodSummary, type WorkloadSummary } from "../film/glimpse.js";
+import { type ClaimSummary, type ObjectSummary, keyOf, summaryKey, parseSummaryKey, type PodSummary, type WorkloadSummary } from "../film/summary.js";
 import { troubleOf } from "./nodes.js";
 import { type PodLook, lookOf, numberOf } from "./pods.js";
 

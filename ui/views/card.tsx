@@ -1,4 +1,4 @@
-import { keyOf, parseSummaryKey } from "../film/glimpse.js";
+import { keyOf, parseSummaryKey } from "../film/summary.js";
 import { SIGNS } from "../picture/pods.js";
 import type { PodSlot } from "../picture/workloads.js";
 import type { Words } from "../words/index.js";

@@ -1,5 +1,5 @@
 import type { Actions } from "../actions.js";
-import { parseSummaryKey } from "../film/glimpse.js";
+import { parseSummaryKey } from "../film/summary.js";
 import type { Words } from "../words/index.js";
 
 interface CommandsProps {

@@ -1,7 +1,7 @@
 import { Fragment } from "preact";
 import { useContext } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import { type ObjectSummary, parseSummaryKey } from "../film/glimpse.js";
+import { type ObjectSummary, parseSummaryKey } from "../film/summary.js";
 import { lookOf } from "../picture/pods.js";
 import { relationsOf } from "../picture/relations.js";
 import { type Details as Known, type PageState, sceneOf } from "../state.js";
@@ -12,9 +12,9 @@ import { EventList, latestEvents } from "./events.js";
 import { List } from "./list.js";
 import { Icon } from "./icon.js";
 import { Log } from "./log.js";
-import { PodFacts } from "./podfacts.js";
+import { PodFacts } from "./pod-facts.js";
 import { Reason } from "./reason.js";
-import { ShortName } from "./shortname.js";
+import { ShortName } from "./short-name.js";
 
 interface DetailsProps {
   readonly of: Known;

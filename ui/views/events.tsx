@@ -1,4 +1,4 @@
-import { type EventSummary, parseSummaryKey } from "../film/glimpse.js";
+import { type EventSummary, parseSummaryKey } from "../film/summary.js";
 import { type PageState, sceneOf, shows } from "../state.js";
 import { Choose } from "./choose.js";
 import { List } from "./list.js";

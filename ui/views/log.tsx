@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import type { PodSummary } from "../film/glimpse.js";
+import type { PodSummary } from "../film/summary.js";
 import type { Words } from "../words/index.js";
 
 interface LogProps {

@@ -1,11 +1,11 @@
-import { keyOf, parseSummaryKey } from "../film/glimpse.js";
+import { keyOf, parseSummaryKey } from "../film/summary.js";
 import type { ScenePicture } from "../picture/picture.js";
 import type { ClaimPicture, LooseVolume } from "../picture/volumes.js";
 import { namespaceShown, type PageState } from "../state.js";
 import type { Words } from "../words/index.js";
 import { Choose } from "./choose.js";
 import { List } from "./list.js";
-import { isGenerated } from "./shortname.js";
+import { isGenerated } from "./short-name.js";
 
 /** The most claims, and the most volumes without a claim, that are shown one by one. */
 const MOST = 200;

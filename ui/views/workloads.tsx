@@ -1,4 +1,4 @@
-import { summaryKey } from "../film/glimpse.js";
+import { summaryKey } from "../film/summary.js";
 import { Code } from "../lab/markdown.js";
 import type { ShownReason } from "../film/told.js";
 import { faultOf } from "../picture/faults.js";

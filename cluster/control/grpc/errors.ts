@@ -1,4 +1,4 @@
-import { status } from "../../../grpc/server.js";
+import { status } from "../../../api/grpc/server.js";
 import { ApiError } from "../../../server/errors.js";
 
 /** gRPC codes by the HTTP code of a Status, or by its reason if one code has several. */

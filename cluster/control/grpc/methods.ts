@@ -1,6 +1,6 @@
 /** The methods of `mockube.v1.Control`. Each calls an HTTP route; the entries here say where the names differ. */
-import type { Control } from "../../../grpc/generated/mockube/v1/control_pb.js";
-import type { GrpcJson } from "../../../grpc/json.js";
+import type { Control } from "../../../api/grpc/generated/mockube/v1/control_pb.js";
+import type { GrpcJson } from "../../../api/grpc/json.js";
 import { parseDelay, FAULT_OPTION_TYPES } from "../../../server/faults/options.js";
 import type { AuditEvent } from "../../../server/audit/index.js";
 

@@ -3,9 +3,9 @@
  * util/trigger_time_tracker.go.
  */
 import type { Informer } from "../../../client/client.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import { indexBySelector, listByLabels } from "../selected.js";
-import { parseTime, timestamp } from "../time.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { indexBySelector, listByLabels } from "../label-index.js";
+import { parseTime, timestamp } from "../../../client/helpers/time.js";
 
 export interface ServicePort {
   readonly name?: string;

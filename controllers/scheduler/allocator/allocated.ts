@@ -1,6 +1,6 @@
 /** Which devices the allocated claims hold. Source: pkg/scheduler/framework/plugins/dynamicresources/allocateddevices.go. */
-import { addQuantity, type Quantity, parseQuantity, subQuantity } from "../../../apimachinery/quantity.js";
-import type { AllocationResult, DeviceRequestAllocationResult } from "../../../kinds/schema/api/resource.v1.js";
+import { addQuantity, type Quantity, parseQuantity, subQuantity } from "../../../api/machinery/quantity.js";
+import type { AllocationResult, DeviceRequestAllocationResult } from "../../../api/kinds/schema/api/resource.v1.js";
 
 /** Identifies a device in the cluster; drivers and devices have no slashes in their names. */
 export const deviceId = (driver: string, pool: string, device: string): string => `${driver}/${pool}/${device}`;

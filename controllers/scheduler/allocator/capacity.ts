@@ -1,6 +1,6 @@
 /** How much of a device's capacity a request uses. Pure. Source: k8s.io/dynamic-resource-allocation/structured/internal/incubating/consumable_capacity.go. */
-import { addQuantity, compareQuantity, formatQuantity, quantityValue } from "../../../apimachinery/quantity.js";
-import type { CapacityRequestPolicy, CapacityRequestPolicyRange, CapacityRequirements, Device, DeviceCapacity } from "../../../kinds/schema/api/resource.v1.js";
+import { addQuantity, compareQuantity, formatQuantity, quantityValue } from "../../../api/machinery/quantity.js";
+import type { CapacityRequestPolicy, CapacityRequestPolicyRange, CapacityRequirements, Device, DeviceCapacity } from "../../../api/kinds/schema/api/resource.v1.js";
 import type { SharedDevice } from "./allocated.js";
 
 /** The next amount that the range allows. */

@@ -1,5 +1,5 @@
 /** Constraints between the devices of a claim. Source: allocator_incubating.go matchAttributeConstraint, constraint.go distinctAttributeConstraint. */
-import type { DeviceAttribute, DeviceConstraint } from "../../../kinds/schema/api/resource.v1.js";
+import type { DeviceAttribute, DeviceConstraint } from "../../../api/kinds/schema/api/resource.v1.js";
 import type { DeviceCandidate } from "./pools.js";
 import type { RequestOption } from "./requests.js";
 

@@ -1,7 +1,7 @@
 /** Allocates devices for claims on one node. Pure, except for the ids of shares. */
-import type { AllocationResult } from "../../../kinds/schema/api/resource.v1.js";
-import type { SelectableNode } from "../../runtime/nodes.js";
-import type { ResourceClaim } from "../../runtime/resourceclaims.js";
+import type { AllocationResult } from "../../../api/kinds/schema/api/resource.v1.js";
+import type { SelectableNode } from "../../../client/helpers/nodes.js";
+import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
 import { gatherPools, type SliceLister } from "./pools.js";
 import { allocationOf } from "./result.js";
 import { DeviceSearch, type SearchBudget, type SearchFacts } from "./search.js";

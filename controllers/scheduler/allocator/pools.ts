@@ -1,9 +1,9 @@
 /** The pools of devices that a node can use. Pure. Source: k8s.io/dynamic-resource-allocation/structured/internal/incubating/pools_incubating.go. */
-import type { NodeSelector } from "../../../kinds/schema/api/core.v1.js";
-import type * as v1 from "../../../kinds/schema/api/resource.v1.js";
-import { nodeSelectorMatches, type SelectableNode } from "../../runtime/nodes.js";
-import type { ResourceSlice } from "../../runtime/resourceclaims.js";
-import { byName } from "../../runtime/selected.js";
+import type { NodeSelector } from "../../../api/kinds/schema/api/core.v1.js";
+import type * as v1 from "../../../api/kinds/schema/api/resource.v1.js";
+import { nodeSelectorMatches, type SelectableNode } from "../../../client/helpers/nodes.js";
+import type { ResourceSlice } from "../../../client/helpers/resource-claims.js";
+import { byName } from "../../runtime/label-index.js";
 import { deviceId } from "./allocated.js";
 
 /** Finds slices without a search through all of them. */

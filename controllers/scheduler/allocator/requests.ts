@@ -1,6 +1,6 @@
 /** The requests of a claim, each with its alternatives in one form. Source: allocator_incubating.go requestAccessor, validateDeviceRequest. */
-import type { DeviceRequest, DeviceSubRequest, ExactDeviceRequest } from "../../../kinds/schema/api/resource.v1.js";
-import type { DeviceClass, ResourceClaim } from "../../runtime/resourceclaims.js";
+import type { DeviceRequest, DeviceSubRequest, ExactDeviceRequest } from "../../../api/kinds/schema/api/resource.v1.js";
+import type { DeviceClass, ResourceClaim } from "../../../client/helpers/resource-claims.js";
 import type { DeviceCandidate } from "./pools.js";
 
 /** The maximum number of devices of one claim. */

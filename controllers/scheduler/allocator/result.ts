@@ -1,6 +1,6 @@
 /** What the scheduler writes into the status of a claim. Pure. Source: allocator_incubating.go Allocate, createNodeSelector. */
-import type { NodeSelector, NodeSelectorRequirement } from "../../../kinds/schema/api/core.v1.js";
-import type { AllocationResult, DeviceAllocationConfiguration, DeviceRequestAllocationResult } from "../../../kinds/schema/api/resource.v1.js";
+import type { NodeSelector, NodeSelectorRequirement } from "../../../api/kinds/schema/api/core.v1.js";
+import type { AllocationResult, DeviceAllocationConfiguration, DeviceRequestAllocationResult } from "../../../api/kinds/schema/api/resource.v1.js";
 import type { RequestOption } from "./requests.js";
 import type { ChosenDevice, ClaimSearch } from "./search.js";
 

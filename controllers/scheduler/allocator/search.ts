@@ -2,11 +2,11 @@
  * Finds devices for all claims of a pod on one node. The first solution counts: candidates are tried in their order, and given back where the rest cannot be
  * satisfied. Source: k8s.io/dynamic-resource-allocation/structured/internal/incubating/allocator_incubating.go.
  */
-import type { CelValue } from "../../../cel/evaluate/values.js";
-import { celDevice, type SelectorPrograms } from "../../../kinds/resource/matching.js";
-import type { DeviceSelector } from "../../../kinds/schema/api/resource.v1.js";
-import { tolerates } from "../../runtime/nodes.js";
-import type { ResourceClaim } from "../../runtime/resourceclaims.js";
+import type { CelValue } from "../../../api/cel/evaluate/values.js";
+import { celDevice, type SelectorPrograms } from "../../../api/kinds/resource/matching.js";
+import type { DeviceSelector } from "../../../api/kinds/schema/api/resource.v1.js";
+import { tolerates } from "../../../client/helpers/nodes.js";
+import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
 import { type AllocatedDevices, SharedDevices } from "./allocated.js";
 import { consumedCapacity } from "./capacity.js";
 import { ConstraintState } from "./constraints.js";

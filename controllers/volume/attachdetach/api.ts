@@ -1,8 +1,8 @@
 /** Common names of controller and attacher. */
-import type { VolumeAttachment } from "../../runtime/api.js";
+import type { VolumeAttachment } from "../../../client/api.js";
 
-export { CSI_DRIVERS, type CSIDriver, VOLUME_ATTACHMENTS, type VolumeAttachment } from "../../runtime/api.js";
-export { type AttachableVolume, getAttachableVolume, translateToCsi, isControllerAttached } from "../../runtime/attachables.js";
+export { CSI_DRIVERS, type CSIDriver, VOLUME_ATTACHMENTS, type VolumeAttachment } from "../../../client/api.js";
+export { type AttachableVolume, getAttachableVolume, translateToCsi, isControllerAttached } from "../../../client/helpers/attachable-volumes.js";
 
 /** The indexes of attachments by their volume, and by their node. */
 export const BY_VOLUME = "attachments.volume";

@@ -3,9 +3,9 @@
  * util.go).
  */
 import type { Client } from "../../../client/client.js";
-import { isNotFound, errorMessage, ignoreErrors } from "../../runtime/errors.js";
-import { timestamp } from "../../runtime/time.js";
-import type { ControllerContext } from "../../runtime/types.js";
+import { isNotFound, errorMessage, ignoreErrors } from "../../../client/errors.js";
+import { timestamp } from "../../../client/helpers/time.js";
+import type { ControllerContext } from "../../../client/component/types.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
 import { hasFinalizer, type PersistentVolume, VOLUMES, withFinalizer, withoutFinalizer } from "../api.js";
 import type { VolumeDriver, Drivers } from "../driver/driver.js";

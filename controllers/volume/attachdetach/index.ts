@@ -3,11 +3,11 @@
  * claims to pods, and from nodes to attachments.
  */
 import { CHANGES_ONLY } from "../../../client/client.js";
-import { keyOf } from "../../runtime/api.js";
-import { isNodeReady } from "../../runtime/nodes.js";
-import { indexByNode } from "../../runtime/podutil.js";
-import { createWorkQueue, stoppable } from "../../runtime/queue.js";
-import type { Controller, WorkQueue } from "../../runtime/types.js";
+import { keyOf } from "../../../client/api.js";
+import { isNodeReady } from "../../../client/helpers/nodes.js";
+import { indexByNode } from "../../../client/helpers/pod-util.js";
+import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
+import type { Controller, WorkQueue } from "../../../client/component/types.js";
 import {
   CLAIMS,
   claimKeysOf,

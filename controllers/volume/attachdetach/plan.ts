@@ -3,8 +3,8 @@
  * pkg/controller/volume/attachdetach/util, pkg/volume/util (IsMultiAttachAllowed), pkg/volume/csi/csi_attacher.go.
  */
 import { createHash } from "node:crypto";
-import { isNodeReady } from "../../runtime/nodes.js";
-import { isPodTerminal, isTerminating } from "../../runtime/podutil.js";
+import { isNodeReady } from "../../../client/helpers/nodes.js";
+import { isPodTerminal, isTerminating } from "../../../client/helpers/pod-util.js";
 import { keyOf, type Node, type PersistentVolume, type Pod } from "../api.js";
 import type { AttachableVolume, VolumeAttachment } from "./api.js";
 

@@ -1,9 +1,9 @@
 /** Makes and deletes VolumeAttachments, writes Events about them, and keeps the list of attached volumes in the Nodes' status. */
 import type { Client, Informer } from "../../../client/client.js";
-import { controllerClient } from "../../runtime/context.js";
-import { isAlreadyExists, isNotFound, ignoreErrors } from "../../runtime/errors.js";
-import { parseTime } from "../../runtime/time.js";
-import type { ControllerContext, ReconcileResult, EventRecorder } from "../../runtime/types.js";
+import { controllerClient } from "../../../client/component/context.js";
+import { isAlreadyExists, isNotFound, ignoreErrors } from "../../../client/errors.js";
+import { parseTime } from "../../../client/helpers/time.js";
+import type { ControllerContext, ReconcileResult, EventRecorder } from "../../../client/component/types.js";
 import { NODES, type Node, type PersistentVolume, type PersistentVolumeClaim, PODS_BY_CLAIM, type Pod } from "../api.js";
 import {
   type AttachableVolume,

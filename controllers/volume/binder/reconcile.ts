@@ -1,10 +1,10 @@
 /** Carries out the binder's plans: syncClaim, syncVolume, reclaiming, and the in-tree provisioner. */
 
 import type { Client, Informer } from "../../../client/client.js";
-import { isAlreadyExists, isNotFound, errorMessage } from "../../runtime/errors.js";
-import type { DecisionNotes } from "../../runtime/journal.js";
-import { isPodTerminal } from "../../runtime/podutil.js";
-import type { ControllerContext, EventRecorder } from "../../runtime/types.js";
+import { isAlreadyExists, isNotFound, errorMessage } from "../../../client/errors.js";
+import type { DecisionNotes } from "../../../client/component/journal.js";
+import { isPodTerminal } from "../../../client/helpers/pod-util.js";
+import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
 import {
   annotation,
   asClaim,

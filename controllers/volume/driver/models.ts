@@ -3,14 +3,14 @@
  * a name that is not listed wait.
  */
 import { createHash } from "node:crypto";
-import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../kinds/schema/api/core.v1.js";
+import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import { amount, quantityOf } from "../amount.js";
 import type { Node, PersistentVolumeClaim, StorageClass } from "../api.js";
-import { HOSTNAME, REGION, ZONE } from "../../../kinds/core/node/labels.js";
-import { type AccessRule, azureDiskAccess, digitalOceanAccess, ebsAccess, gceDiskAccess, hetznerAccess, rbdAccess, refusedAccess } from "./accessmodes.js";
+import { HOSTNAME, REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
+import { type AccessRule, azureDiskAccess, digitalOceanAccess, ebsAccess, gceDiskAccess, hetznerAccess, rbdAccess, refusedAccess } from "./access-modes.js";
 import type { VolumeDriver, Expanded, ExpandRequest, Parameters, Provisioned, ProvisionRequest } from "./driver.js";
 import { DriverError } from "./errors.js";
-import { AZURE_DISK_SNAPSHOTS, checkSnapshotParameters, EBS_SNAPSHOTS, GCE_DISK_SNAPSHOTS } from "./snapshotparameters.js";
+import { AZURE_DISK_SNAPSHOTS, checkSnapshotParameters, EBS_SNAPSHOTS, GCE_DISK_SNAPSHOTS } from "./snapshot-parameters.js";
 
 /** A driver's answers, without the storage behind them. */
 export interface Model extends Pick<VolumeDriver, "name" | "pod" | "finalizer" | "clones"> {

@@ -1,8 +1,8 @@
 /** Makes the claims of generic ephemeral volumes, owned by their pod. Source: pkg/controller/volume/ephemeral/controller.go. */
 import type { Informer, ResourceClient } from "../../../client/client.js";
-import { withGvk } from "../../runtime/api.js";
-import { errorMessage } from "../../runtime/errors.js";
-import type { ControllerContext, EventRecorder } from "../../runtime/types.js";
+import { withGvk } from "../../../client/api.js";
+import { errorMessage } from "../../../client/errors.js";
+import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
 import { CLAIMS, claimIsForPod, claimNameOf, type PersistentVolumeClaim, type Pod, splitKey } from "../api.js";
 
 export class EphemeralVolumes {

@@ -1,4 +1,4 @@
-import type { Clock } from "../../runtime/types.js";
+import type { Clock } from "../../../client/component/types.js";
 
 /** --retry-interval-start and --retry-interval-max, in milliseconds. The latter is also the pause after an infeasible request. */
 export const RETRY_START_MS = 1_000;

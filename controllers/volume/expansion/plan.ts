@@ -2,8 +2,8 @@
  * What the resizer of a CSI driver does when a claim asks for more, and how the claim's status shows it. Pure. Sources: kubernetes-csi/external-resizer
  * pkg/controller/expand_and_recover.go, resize_status.go.
  */
-import type { PersistentVolumeClaimCondition } from "../../../kinds/schema/api/core.v1.js";
-import { mergeResizeConditions, NODE_EXPANSION_NOT_REQUIRED, markResizeFinished, resizeState, resizeStates, withClaimStatus } from "../../runtime/claimresize.js";
+import type { PersistentVolumeClaimCondition } from "../../../api/kinds/schema/api/core.v1.js";
+import { mergeResizeConditions, NODE_EXPANSION_NOT_REQUIRED, markResizeFinished, resizeState, resizeStates, withClaimStatus } from "../../../client/helpers/claim-resize.js";
 import { amount } from "../amount.js";
 import { hasAnnotation, type PersistentVolume, type PersistentVolumeClaim, PRE_RESIZE_CAPACITY } from "../api.js";
 import { requestedStorage, volumeCapacity } from "../match.js";

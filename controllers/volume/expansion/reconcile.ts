@@ -2,7 +2,7 @@
  * As upstream, the expand controller only reports that an external resizer must expand the volume. Source: pkg/controller/volume/expand/expand_controller.go.
  */
 import type { Informer } from "../../../client/client.js";
-import type { ControllerContext, EventRecorder } from "../../runtime/types.js";
+import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
 import { amount } from "../amount.js";
 import { annotation, asClaim, MIGRATED_TO, type PersistentVolume, type PersistentVolumeClaim, PROVISIONED_BY, STORAGE_RESIZER, splitKey } from "../api.js";
 import { requestedStorage } from "../match.js";

@@ -1,11 +1,11 @@
 /** The external resizer of all drivers. Each step of plan.ts is written to the API. Source: kubernetes-csi/external-resizer pkg/controller. */
 import type { Informer } from "../../../client/client.js";
-import { exponentialBackoff } from "../../runtime/backoff.js";
-import { resizeState } from "../../runtime/claimresize.js";
-import { errorMessage } from "../../runtime/errors.js";
-import { isPodTerminal } from "../../runtime/podutil.js";
-import { timestamp } from "../../runtime/time.js";
-import type { ControllerContext, ReconcileResult } from "../../runtime/types.js";
+import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
+import { resizeState } from "../../../client/helpers/claim-resize.js";
+import { errorMessage } from "../../../client/errors.js";
+import { isPodTerminal } from "../../../client/helpers/pod-util.js";
+import { timestamp } from "../../../client/helpers/time.js";
+import type { ControllerContext, ReconcileResult } from "../../../client/component/types.js";
 import { amount } from "../amount.js";
 import {
   annotation,

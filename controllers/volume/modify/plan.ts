@@ -2,8 +2,8 @@
  * What the resizer of a CSI driver does when a claim names another VolumeAttributesClass, and how the claim's status shows it. Pure. Source:
  * kubernetes-csi/external-resizer pkg/modifycontroller.
  */
-import type { PersistentVolumeClaimCondition } from "../../../kinds/schema/api/core.v1.js";
-import { withClaimStatus } from "../../runtime/claimresize.js";
+import type { PersistentVolumeClaimCondition } from "../../../api/kinds/schema/api/core.v1.js";
+import { withClaimStatus } from "../../../client/helpers/claim-resize.js";
 import type { PersistentVolumeClaim } from "../api.js";
 import { DriverError } from "../driver/errors.js";
 

@@ -2,9 +2,9 @@
  * The other half of the external resizer: sets the parameters of the VolumeAttributesClass that a claim names. Source: external-resizer pkg/modifycontroller.
  */
 import type { Informer } from "../../../client/client.js";
-import { exponentialBackoff } from "../../runtime/backoff.js";
-import { timestamp } from "../../runtime/time.js";
-import type { ControllerContext, ReconcileResult, EventRecorder } from "../../runtime/types.js";
+import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
+import { timestamp } from "../../../client/helpers/time.js";
+import type { ControllerContext, ReconcileResult, EventRecorder } from "../../../client/component/types.js";
 import { keyOf, type AttributesClass, asClaim, type PersistentVolume, type PersistentVolumeClaim, splitKey } from "../api.js";
 import type { VolumeDriver, Drivers } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";

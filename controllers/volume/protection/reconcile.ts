@@ -1,8 +1,8 @@
 /** Adds and removes the protecting finalizers. */
 import type { Informer } from "../../../client/client.js";
-import { isNotFound, ignoreErrors } from "../../runtime/errors.js";
-import type { DecisionNotes } from "../../runtime/journal.js";
-import type { ControllerContext } from "../../runtime/types.js";
+import { isNotFound, ignoreErrors } from "../../../client/errors.js";
+import type { DecisionNotes } from "../../../client/component/journal.js";
+import type { ControllerContext } from "../../../client/component/types.js";
 import {
   CLAIM_PROTECTION,
   hasFinalizer,

@@ -1,7 +1,7 @@
 /** The directories of provisioned volumes, each with its volume's name. */
 import { mkdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { createSnapshotFolders, type SnapshotFolders } from "./snapshotfolders.js";
+import { createSnapshotFolders, type SnapshotFolders } from "./snapshot-folders.js";
 
 export interface Directories {
   /** The volume's directory, whether or not it exists. */
@@ -36,7 +36,7 @@ export function createDirectories(root: string): Directories {
       if (error.code !== "ENOENT") throw error;
     });
     await rm(gone, { recursive: true, force: true });
-    // the owners of files in it, as containers set them (programs/files/disk.ts)
+    // the owners of files in it, as containers set them (containers/files/disk.ts)
     await rm(join(root, `.${name}.owners`), { force: true });
   };
   return {

@@ -2,8 +2,8 @@
  * A provisioner alone, for clusters whose other volume controllers run elsewhere. It serves the nodes of this process, as a CSI driver does that is deployed on
  * each node. Source: external-provisioner, `--node-deployment`.
  */
-import { createWorkQueue, stoppable } from "../../runtime/queue.js";
-import type { Controller, Timer } from "../../runtime/types.js";
+import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
+import type { Controller, Timer } from "../../../client/component/types.js";
 import {
   annotation,
   ATTRIBUTES_CLASSES,

@@ -3,9 +3,9 @@
  * sigs.k8s.io/sig-storage-lib-external-provisioner controller (shouldProvision, shouldDelete).
  */
 import type { Client, Informer } from "../../../client/client.js";
-import { isAlreadyExists, isNotFound, errorMessage, ignoreErrors } from "../../runtime/errors.js";
-import type { DecisionNotes } from "../../runtime/journal.js";
-import type { ControllerContext, EventRecorder } from "../../runtime/types.js";
+import { isAlreadyExists, isNotFound, errorMessage, ignoreErrors } from "../../../client/errors.js";
+import type { DecisionNotes } from "../../../client/component/journal.js";
+import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
 import {
   type AttributesClass,
   annotation,

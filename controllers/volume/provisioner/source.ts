@@ -1,5 +1,5 @@
 /** What a new volume's files are copied from. Pure. Source: external-provisioner pkg/controller/controller.go, prepareProvision. */
-import type { TypedLocalObjectReference } from "../../../kinds/schema/api/core.v1.js";
+import type { TypedLocalObjectReference } from "../../../api/kinds/schema/api/core.v1.js";
 import { amount } from "../amount.js";
 import { keyOf, type PersistentVolume, type PersistentVolumeClaim, type StorageClass } from "../api.js";
 import type { ContentSource, VolumeDriver } from "../driver/driver.js";

@@ -1,6 +1,6 @@
 /** The kinds of external-snapshotter as the controllers use them. Source: client/apis/volumesnapshot/v1/types.go, pkg/utils/util.go. */
 import type { ResourceRef } from "../../../client/client.js";
-import type { ObjectMeta } from "../../../kinds/object.js";
+import type { ObjectMeta } from "../../../api/kinds/object.js";
 import type { ObjectReference } from "../api.js";
 
 export const SNAPSHOT_GROUP = "snapshot.storage.k8s.io";

@@ -2,7 +2,7 @@
  * The definitions of the snapshot kinds, for environments that ship them. In others, users apply those of the external-snapshotter project, as they would on a
  * real cluster. Source: external-snapshotter client/config/crd; the descriptions are our own.
  */
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import type { ClusterEnvironment } from "../classes.js";
 import { SNAPSHOT_GROUP } from "./api.js";
 

@@ -1,9 +1,9 @@
 /** Volume snapshots: they are custom resources, so everything here begins with their definitions, and ends with them. */
 import type { ResourceRef } from "../../../client/client.js";
-import type { DecisionNotes } from "../../runtime/journal.js";
-import { createWorkQueue, stoppable } from "../../runtime/queue.js";
-import type { ServedResources } from "../../runtime/served.js";
-import type { ControllerContext, RunningController } from "../../runtime/types.js";
+import type { DecisionNotes } from "../../../client/component/journal.js";
+import { createWorkQueue, stoppable } from "../../../client/workqueue/work-queue.js";
+import type { ServedResources } from "../../runtime/served-resources.js";
+import type { ControllerContext, RunningController } from "../../../client/component/types.js";
 import { keyOf, type PersistentVolumeClaim } from "../api.js";
 import type { Drivers } from "../driver/driver.js";
 import { SNAPSHOT_CLASSES, SNAPSHOT_CONTENTS, SNAPSHOT_GROUP, SNAPSHOTS, type VolumeSnapshot, type VolumeSnapshotContent } from "./api.js";

@@ -1,5 +1,5 @@
 /** The next step for a VolumeSnapshot. Pure. Source: external-snapshotter pkg/common-controller/snapshot_controller.go. */
-import { quote } from "../../../apimachinery/field.js";
+import { quote } from "../../../api/machinery/field.js";
 import { quantityOf } from "../amount.js";
 import { hasFinalizer, keyOf, type PersistentVolume, type PersistentVolumeClaim } from "../api.js";
 import { isVolumeBoundToClaim } from "../match.js";

@@ -1,10 +1,10 @@
 /** The snapshot controller: binds VolumeSnapshots to their contents. Each step of plan.ts is written to the API, and followed by another look. */
 import type { Client, Informer, ResourceClient } from "../../../client/client.js";
-import { isAlreadyExists, isNotFound, ignoreErrors } from "../../runtime/errors.js";
-import type { DecisionNotes } from "../../runtime/journal.js";
-import { verbatim, say } from "../../runtime/phrase.js";
-import { timestamp } from "../../runtime/time.js";
-import type { ControllerContext, EventRecorder, ReconcileResult } from "../../runtime/types.js";
+import { isAlreadyExists, isNotFound, ignoreErrors } from "../../../client/errors.js";
+import type { DecisionNotes } from "../../../client/component/journal.js";
+import { verbatim, say } from "../../../client/component/phrase.js";
+import { timestamp } from "../../../client/helpers/time.js";
+import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
 import { CLAIMS, hasFinalizer, type PersistentVolume, type PersistentVolumeClaim, splitKey, withFinalizer, withoutFinalizer } from "../api.js";
 import { CLAIMS_BY_SOURCE, sourceKey } from "../provisioner/source.js";

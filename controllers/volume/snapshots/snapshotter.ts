@@ -1,15 +1,15 @@
 /** The csi-snapshotter sidecars of all drivers: they take, look up and delete what the contents stand for. */
-import { quote } from "../../../apimachinery/field.js";
+import { quote } from "../../../api/machinery/field.js";
 import type { ResourceClient } from "../../../client/client.js";
-import { isNotFound, errorMessage, ignoreErrors } from "../../runtime/errors.js";
-import { timestamp } from "../../runtime/time.js";
-import type { ControllerContext } from "../../runtime/types.js";
+import { isNotFound, errorMessage, ignoreErrors } from "../../../client/errors.js";
+import { timestamp } from "../../../client/helpers/time.js";
+import type { ControllerContext } from "../../../client/component/types.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
 import { withFinalizer, withoutFinalizer } from "../api.js";
 import type { Drivers, SnapshotStorage, TakenSnapshot } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { CONTENT_PROTECTION, SNAPSHOT_CONTENTS, SNAPSHOT_GROUP, type VolumeSnapshotContent } from "./api.js";
-import { clearedStatus, type ContentAction, failureOf, planContentStep, readyStatus } from "./contentplan.js";
+import { clearedStatus, type ContentAction, failureOf, planContentStep, readyStatus } from "./content-plan.js";
 import type { SnapshotInformers } from "./reconcile.js";
 
 export class Snapshotter {

@@ -1,4 +1,4 @@
-import { parseDuration } from "../../../kinds/time.js";
+import { parseDuration } from "../../../api/kinds/time.js";
 import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
 import { argsOf, linesOf } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";

@@ -1,8 +1,8 @@
 import { statSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
-import { decodeText } from "../../../kinds/text.js";
-import { parseDuration } from "../../../kinds/time.js";
+import { decodeText } from "../../../api/kinds/text.js";
+import { parseDuration } from "../../../api/kinds/time.js";
 import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
 import { flagOf, linesOf, once, type PropertyReaders, unknownProperty } from "../../corefile/read.js";
 import { fallOf, originsOf } from "../../corefile/zones.js";

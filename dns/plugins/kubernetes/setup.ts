@@ -1,4 +1,4 @@
-import { parseLabelSelector, type Selector } from "../../../kinds/labels.js";
+import { parseLabelSelector, type Selector } from "../../../api/kinds/labels.js";
 import { CorefileError, type CorefileDirective } from "../../corefile/directive.js";
 import { argsOf, at, durationOf, flagOf, intOf, once, optionsOf, type PropertyReaders, someArgs, unknownProperty } from "../../corefile/read.js";
 import { fallOf, originsOf } from "../../corefile/zones.js";

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { type DnsAddress, parseAddress } from "../../wire/address.js";
 
 /** A port of a service or a slice. `name` and `protocol` are in lower case; `port` -1 means that none is declared, as in CoreDNS. */

@@ -2,7 +2,7 @@ import { isBelow } from "../../corefile/zones.js";
 import { type DnsHandler, lookUpOf, type DnsPlugin, type DnsRequest } from "../../plugin.js";
 import { type DnsAnswer, CLASS_ANY, emptyAnswer, type DnsQuestion, RCODE, type ResourceRecord, TYPE } from "../../wire/records.js";
 import { className, typeName } from "../../wire/types.js";
-import { parseRecord } from "../../wire/zonefile.js";
+import { parseRecord } from "../../wire/zone-file.js";
 import type { TemplateContext, AnswerTemplate } from "./text.js";
 
 /** The settings of one `template`. Zones in lower case, without the last dot. */

@@ -1,8 +1,8 @@
 /** The environment variables of a container. Source: kubelet_pods.go makeEnvironmentVariables. */
-import type { Node, Pod } from "../../../controllers/runtime/api.js";
-import { isZeroQuantity } from "../../../apimachinery/quantity.js";
-import { amountOf, type ResourceList } from "../../../kinds/resourcelist.js";
-import type { EnvVarSource, ResourceFieldSelector } from "../../../kinds/schema/api/core.v1.js";
+import type { Node, Pod } from "../../../client/api.js";
+import { isZeroQuantity } from "../../../api/machinery/quantity.js";
+import { amountOf, type ResourceList } from "../../../api/kinds/resource-list.js";
+import type { EnvVarSource, ResourceFieldSelector } from "../../../api/kinds/schema/api/core.v1.js";
 import type { ConfigKind, Lookup } from "../../config.js";
 import { expand } from "./expand.js";
 import { podField, resourceField } from "./fields.js";

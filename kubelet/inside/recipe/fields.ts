@@ -1,9 +1,9 @@
 /** Fields of a pod for the downward API. Sources: pkg/fieldpath, pkg/api/v1/resource/helpers.go, kubelet_pods.go podFieldSelectorRuntimeValue. */
-import { quote } from "../../../apimachinery/field.js";
-import type { ObjectMeta, Pod } from "../../../controllers/runtime/api.js";
-import { isZeroQuantity, quantityMilliValue, quantityValue } from "../../../apimachinery/quantity.js";
-import { amountOf, type SomeList } from "../../../kinds/resourcelist.js";
-import type { Container, ResourceFieldSelector } from "../../../kinds/schema/api/core.v1.js";
+import { quote } from "../../../api/machinery/field.js";
+import type { ObjectMeta, Pod } from "../../../client/api.js";
+import { isZeroQuantity, quantityMilliValue, quantityValue } from "../../../api/machinery/quantity.js";
+import { amountOf, type SomeList } from "../../../api/kinds/resource-list.js";
+import type { Container, ResourceFieldSelector } from "../../../api/kinds/schema/api/core.v1.js";
 
 const listed = (map: Readonly<Record<string, string>> = {}): string =>
   Object.keys(map)

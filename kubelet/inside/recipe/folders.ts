@@ -1,6 +1,6 @@
 /** Finds the folders in which volumes are stored. */
 import { join, posix } from "node:path";
-import type { Pod } from "../../../controllers/runtime/api.js";
+import type { Pod } from "../../../client/api.js";
 import type { PodEnvironment } from "../types.js";
 
 type FolderContext = Pick<PodEnvironment, "folders">;

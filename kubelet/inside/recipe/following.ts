@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { VolumeFile } from "../../../programs/container.js";
+import type { VolumeFile } from "../../../containers/container.js";
 
 /** Calls `ask`, and remembers the answer. */
 export type DependencyReader = <T>(ask: () => T) => T;

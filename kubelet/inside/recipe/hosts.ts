@@ -1,6 +1,6 @@
 /** Creates `/etc/hosts`. Source: kubelet_pods.go managedHostsFileContent, nodeHostsFileContent. */
-import type { Pod } from "../../../controllers/runtime/api.js";
-import type { HostAlias } from "../../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../../client/api.js";
+import type { HostAlias } from "../../../api/kinds/schema/api/core.v1.js";
 import type { PodHostname } from "./names.js";
 
 const LOCAL = ["127.0.0.1\tlocalhost", "::1\tlocalhost ip6-localhost ip6-loopback"];

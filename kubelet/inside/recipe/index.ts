@@ -1,9 +1,9 @@
 /** All settings with which a container starts. Source: kubelet_pods.go GenerateRunContainerOptions, kuberuntime_container.go generateContainerConfig. */
-import type { Pod } from "../../../controllers/runtime/api.js";
-import type { Container, PodSecurityContext } from "../../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../../client/api.js";
+import type { Container, PodSecurityContext } from "../../../api/kinds/schema/api/core.v1.js";
 import { containerGPUs } from "../../devices/claimed.js";
 import { canonicalImage } from "../../identity.js";
-import type { ContainerRuntime } from "../../runtimemanager/runtime.js";
+import type { ContainerRuntime } from "../../runtime-manager/runtime.js";
 import type { Recipe, PodEnvironment } from "../types.js";
 import { environmentOf } from "./environment.js";
 import { expand } from "./expand.js";

@@ -1,10 +1,10 @@
 /** The resource limits of a container for its runtime. Sources: kuberuntime_container_linux.go generateLinuxContainerResources, pkg/kubelet/qos/policy.go. */
-import type { Node, Pod } from "../../../controllers/runtime/api.js";
-import { isSidecar } from "../../../kinds/core/pod/visit.js";
-import { quantityMilliValue, quantityValue } from "../../../apimachinery/quantity.js";
-import { amountOf } from "../../../kinds/resourcelist.js";
-import type { Container, ResourceRequirements } from "../../../kinds/schema/api/core.v1.js";
-import type { Limits } from "../../../programs/container.js";
+import type { Node, Pod } from "../../../client/api.js";
+import { isSidecar } from "../../../api/kinds/core/pod/visit.js";
+import { quantityMilliValue, quantityValue } from "../../../api/machinery/quantity.js";
+import { amountOf } from "../../../api/kinds/resource-list.js";
+import type { Container, ResourceRequirements } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Limits } from "../../../containers/container.js";
 
 type ResourceRequester = { readonly resources?: ResourceRequirements };
 

@@ -1,8 +1,8 @@
 /** The size of an emptyDir in memory. Source: pkg/volume/emptydir calculateEmptyDirMemorySize. */
-import type { Node, Pod } from "../../../controllers/runtime/api.js";
-import { aggregateContainers } from "../../../kinds/core/pod/requirements.js";
-import { quantityValue } from "../../../apimachinery/quantity.js";
-import type { Container, EmptyDirVolumeSource } from "../../../kinds/schema/api/core.v1.js";
+import type { Node, Pod } from "../../../client/api.js";
+import { aggregateContainers } from "../../../api/kinds/core/pod/requirements.js";
+import { quantityValue } from "../../../api/machinery/quantity.js";
+import type { Container, EmptyDirVolumeSource } from "../../../api/kinds/schema/api/core.v1.js";
 
 const limitOf = ({ resources }: Pick<Container, "resources">): number => quantityValue(resources?.limits?.memory ?? "0");
 

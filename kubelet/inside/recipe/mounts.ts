@@ -1,8 +1,8 @@
 /** The mounts of a container. Source: kubelet_pods.go makeMounts. */
-import { quote } from "../../../apimachinery/field.js";
-import type { Pod } from "../../../controllers/runtime/api.js";
-import type { Volume, VolumeMount } from "../../../kinds/schema/api/core.v1.js";
-import type { Mount } from "../../../programs/container.js";
+import { quote } from "../../../api/machinery/field.js";
+import type { Pod } from "../../../client/api.js";
+import type { Volume, VolumeMount } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Mount } from "../../../containers/container.js";
 import { expand } from "./expand.js";
 import { normalizePath } from "./folders.js";
 import { hostsOf } from "./hosts.js";

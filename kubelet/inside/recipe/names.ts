@@ -1,5 +1,5 @@
 /** The host name and the domain of a pod. Sources: kubelet_pods.go GeneratePodHostNameAndDomain, pkg/kubelet/util GetNodenameForKernel. */
-import type { Pod } from "../../../controllers/runtime/api.js";
+import type { Pod } from "../../../client/api.js";
 
 const LONGEST_HOST = 63;
 /** The longest host name that the kernel accepts. */

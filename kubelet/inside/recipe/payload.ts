@@ -3,9 +3,9 @@
  * collectData.
  */
 import { posix } from "node:path";
-import type { ObjectMeta, Pod } from "../../../controllers/runtime/api.js";
-import type { ConfigMapProjection, DownwardAPIVolumeFile, Volume, VolumeProjection } from "../../../kinds/schema/api/core.v1.js";
-import type { VolumeFile } from "../../../programs/container.js";
+import type { ObjectMeta, Pod } from "../../../client/api.js";
+import type { ConfigMapProjection, DownwardAPIVolumeFile, Volume, VolumeProjection } from "../../../api/kinds/schema/api/core.v1.js";
+import type { VolumeFile } from "../../../containers/container.js";
 import type { ConfigKind, ConfigObject, Lookup } from "../../config.js";
 import type { PodEnvironment } from "../types.js";
 import { metadataField, resourceField } from "./fields.js";

@@ -1,6 +1,6 @@
 /** Creates `/etc/resolv.conf`. Source: pkg/kubelet/network/dns/dns.go GetPodDNS; the format is containerd's, which writes the file. */
-import type { Pod } from "../../../controllers/runtime/api.js";
-import type { PodDNSConfigOption } from "../../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../../client/api.js";
+import type { PodDNSConfigOption } from "../../../api/kinds/schema/api/core.v1.js";
 import type { PodEnvironment } from "../types.js";
 
 const MOST = { servers: 3, searches: 32, searchLength: 2048, nameLength: 253 } as const;

@@ -1,11 +1,11 @@
 /** What is fixed at a container's start. All else is read when its program starts. */
-import type { ObjectMeta, Pod } from "../../../controllers/runtime/api.js";
-import type { Container, FileKeySelector, PodSpec, Volume } from "../../../kinds/schema/api/core.v1.js";
+import type { ObjectMeta, Pod } from "../../../client/api.js";
+import type { Container, FileKeySelector, PodSpec, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import type { ConfigKind, ConfigObject, Lookup } from "../../config.js";
 import type { StoredService } from "../../endpoints.js";
-import { ROOT_CA } from "../../volumemanager/volumes.js";
+import { ROOT_CA } from "../../volume-manager/volumes.js";
 import type { PodEnvironment } from "../types.js";
-import { type EnvFileValue, valueIn } from "./envfile.js";
+import { type EnvFileValue, valueIn } from "./env-file.js";
 import { emptyDirFolder } from "./folders.js";
 
 type ConfigReference = readonly [kind: ConfigKind, name: string | undefined];

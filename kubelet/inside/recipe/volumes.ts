@@ -1,14 +1,14 @@
 /** The folder of each volume of a pod, or the files in it. */
-import type { PersistentVolume } from "../../../controllers/runtime/api.js";
-import { quantityValue } from "../../../apimachinery/quantity.js";
-import type { HostPathVolumeSource, Volume } from "../../../kinds/schema/api/core.v1.js";
-import type { VolumeSource } from "../../../programs/container.js";
+import type { PersistentVolume } from "../../../client/api.js";
+import { quantityValue } from "../../../api/machinery/quantity.js";
+import type { HostPathVolumeSource, Volume } from "../../../api/kinds/schema/api/core.v1.js";
+import type { VolumeSource } from "../../../containers/container.js";
 import { canonicalImage } from "../../identity.js";
-import { claimOf } from "../../volumemanager/volumes.js";
+import { claimOf } from "../../volume-manager/volumes.js";
 import { emptyDirFolder, nodeFolder } from "./folders.js";
 import { following } from "./following.js";
 import { tmpfsSize } from "./memory.js";
-import { nodeDisk } from "./nodedisk.js";
+import { nodeDisk } from "./node-disk.js";
 import { filesOf, type Sources } from "./payload.js";
 import { found, type ContainerStart } from "./start.js";
 

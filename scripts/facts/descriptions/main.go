@@ -1,5 +1,5 @@
 // Command descriptions prints the descriptions of types, fields and query parameters in OpenAPI and `kubectl explain`. It reads the names of the types from
-// facts.json. kinds/schema/descriptions.ts describes the output.
+// facts.json. api/kinds/schema/descriptions.ts describes the output.
 package main
 
 import (

@@ -1,9 +1,9 @@
-import { type Kind, storageKey } from "../../../kinds/kind.js";
-import type { KubeObject, ManagedFieldsEntry } from "../../../kinds/object.js";
-import { aggregatedRules } from "../../../kinds/rbac/aggregate.js";
-import { RBAC_GROUP } from "../../../kinds/rbac/common.js";
-import { bootstrapPolicy } from "../../../kinds/rbac/policy/parse.js";
-import { reconcilePolicy } from "../../../kinds/rbac/policy/reconcile.js";
+import { type Kind, storageKey } from "../../../api/kinds/kind.js";
+import type { KubeObject, ManagedFieldsEntry } from "../../../api/kinds/object.js";
+import { aggregatedRules } from "../../../api/kinds/rbac/aggregate.js";
+import { RBAC_GROUP } from "../../../api/kinds/rbac/common.js";
+import { bootstrapPolicy } from "../../../api/kinds/rbac/policy/parse.js";
+import { reconcilePolicy } from "../../../api/kinds/rbac/policy/reconcile.js";
 import { serverContext } from "../../bootstrap/context.js";
 import { create } from "../../pipeline/create.js";
 import { remove } from "../../pipeline/delete.js";

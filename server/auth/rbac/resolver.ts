@@ -1,12 +1,12 @@
 /** Finds the rules that apply to a user. Source: pkg/registry/rbac/validation DefaultRuleResolver. */
-import { quote } from "../../../apimachinery/field.js";
-import { type Kind, storageKey, storagePrefix } from "../../../kinds/kind.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import { clusterRole } from "../../../kinds/rbac/clusterrole/index.js";
-import { clusterRoleBinding } from "../../../kinds/rbac/clusterrolebinding/index.js";
-import { role } from "../../../kinds/rbac/role/index.js";
-import { roleBinding } from "../../../kinds/rbac/rolebinding/index.js";
-import type { PolicyRule, RoleRef, Subject } from "../../../kinds/schema/api/rbac.v1.js";
+import { quote } from "../../../api/machinery/field.js";
+import { type Kind, storageKey, storagePrefix } from "../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { clusterRole } from "../../../api/kinds/rbac/clusterrole/index.js";
+import { clusterRoleBinding } from "../../../api/kinds/rbac/clusterrolebinding/index.js";
+import { role } from "../../../api/kinds/rbac/role/index.js";
+import { roleBinding } from "../../../api/kinds/rbac/rolebinding/index.js";
+import type { PolicyRule, RoleRef, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
 import type { StoreView } from "../../../storage/store.js";
 import { decodeEntry } from "../../pipeline/objects.js";
 import type { UserInfo } from "../../pipeline/types.js";

@@ -1,6 +1,6 @@
 /** The claims of a service account token, and the user that they name. Source: pkg/serviceaccount/claims.go. */
-import { quote } from "../../../apimachinery/field.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import { quote } from "../../../api/machinery/field.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import type { UserInfo } from "../../pipeline/types.js";
 import { reject } from "../authenticator.js";
 

@@ -1,5 +1,5 @@
 /** The documents with which other programs verify the cluster's tokens. Source: pkg/serviceaccount/openidmetadata.go. */
-import { goJson } from "../../../apimachinery/gojson.js";
+import { goJson } from "../../../api/machinery/go-json.js";
 import type { PublicKey } from "./keys.js";
 
 export interface OpenIdDocuments {

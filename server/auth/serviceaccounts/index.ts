@@ -1,19 +1,19 @@
 /** The tokens of a cluster's service accounts: makes them, verifies them, and publishes their keys. */
 import { randomUUID } from "node:crypto";
-import { node } from "../../../kinds/core/node/index.js";
-import { pod } from "../../../kinds/core/pod/index.js";
-import { secret } from "../../../kinds/core/secret/index.js";
-import { serviceAccount } from "../../../kinds/core/serviceaccount/index.js";
-import { goJson } from "../../../apimachinery/gojson.js";
-import { storageKey } from "../../../kinds/kind.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import { node } from "../../../api/kinds/core/node/index.js";
+import { pod } from "../../../api/kinds/core/pod/index.js";
+import { secret } from "../../../api/kinds/core/secret/index.js";
+import { serviceAccount } from "../../../api/kinds/core/serviceaccount/index.js";
+import { goJson } from "../../../api/machinery/go-json.js";
+import { storageKey } from "../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import type { StoreView } from "../../../storage/store.js";
 import { decodeEntry } from "../../pipeline/objects.js";
 import type { TokenAuthenticator } from "../authenticator.js";
 import { type BoundObjects, createClaims, type ObjectFinder, getPodNode } from "./claims.js";
 import { isDiscoverable, type OpenIdDocuments, openIdDocuments } from "./discovery.js";
 import type { PublicKey, SigningKey } from "./keys.js";
-import { createSecretClaims, type TokenTracker } from "./secrettokens.js";
+import { createSecretClaims, type TokenTracker } from "./secret-tokens.js";
 import { serviceAccountTokenAuthenticator } from "./verify.js";
 
 export interface TokenOptions {

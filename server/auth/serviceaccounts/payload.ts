@@ -1,7 +1,7 @@
 /** The claims of a signed token. Errors have Go's text. Sources: go-jose jwt/claims.go, encoding/json. */
 import { InvalidCredentialsError } from "../authenticator.js";
 import type { TokenClaims } from "./claims.js";
-import type { SecretClaims } from "./secrettokens.js";
+import type { SecretClaims } from "./secret-tokens.js";
 
 type TokenPayload = Readonly<Record<string, unknown>>;
 

@@ -1,13 +1,13 @@
 /** Authenticates service account tokens. Source: pkg/serviceaccount/jwt.go jwtTokenAuthenticator. */
 import { createHash } from "node:crypto";
-import { quote } from "../../../apimachinery/field.js";
+import { quote } from "../../../api/machinery/field.js";
 import { loadOnce } from "../../codec/lazy.js";
 import type { UserInfo } from "../../pipeline/types.js";
 import { type AuthenticationRequest, InvalidCredentialsError, type TokenAuthenticator, type MaybePromise, type TokenAuthResult } from "../authenticator.js";
 import { type TokenClaims, validateClaims } from "./claims.js";
 import type { PublicKey } from "./keys.js";
 import { parseClaims, parseSecretClaims } from "./payload.js";
-import { type SecretTokenOptions, validateSecretToken, SECRET_ISSUER } from "./secrettokens.js";
+import { type SecretTokenOptions, validateSecretToken, SECRET_ISSUER } from "./secret-tokens.js";
 
 interface TokenVerifierOptions extends SecretTokenOptions {
   /** The issuers whose tokens are checked. */

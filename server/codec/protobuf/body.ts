@@ -1,8 +1,8 @@
 /** Protobuf bodies: the type in their envelope, and the object. */
 
-import type { KubeObject } from "../../../kinds/object.js";
-import { hasProtobuf } from "../../../kinds/schema/index.js";
-import type { KindSchema } from "../../../kinds/schema/schema.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { hasProtobuf } from "../../../api/kinds/schema/index.js";
+import type { KindSchema } from "../../../api/kinds/schema/schema.js";
 import type { GroupVersionKind } from "../body.js";
 import { decodeValue } from "../decode.js";
 import { DecodeError } from "../errors.js";

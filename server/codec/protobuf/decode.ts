@@ -1,7 +1,7 @@
 /** Decodes protobuf into the JSON form of an object, with the errors of gogo's generated code. */
-import { define } from "../../../apimachinery/exact.js";
+import { define } from "../../../api/machinery/exact.js";
 import { WireType } from "@bufbuild/protobuf/wire";
-import type { GoScalar, TypeRef } from "../../../kinds/schema/types.js";
+import type { GoScalar, TypeRef } from "../../../api/kinds/schema/types.js";
 import { DecodeError } from "../errors.js";
 import { ProtobufCursor, eof } from "./cursor.js";
 import { type MessageField, type ProtobufMessage, getMessageDescriptor } from "./messages.js";

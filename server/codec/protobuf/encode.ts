@@ -3,7 +3,7 @@
  * are zero, maps sorted by key. One writer for each struct, compiled from the facts at its first use.
  */
 import { WireType } from "@bufbuild/protobuf/wire";
-import type { GoScalar, TypeRef } from "../../../kinds/schema/types.js";
+import type { GoScalar, TypeRef } from "../../../api/kinds/schema/types.js";
 import { byBytes } from "../plan.js";
 import { type MessageField, type ProtobufMessage, getMessageDescriptor } from "./messages.js";
 import type { ProtobufSink } from "./sink.js";

@@ -1,6 +1,6 @@
 /** Protobuf messages from the facts: a struct's fields sorted by number, with embedded structs as messages of their own. */
-import { bareName, mustStruct } from "../../../kinds/schema/index.js";
-import type { FieldFact, TypeRef } from "../../../kinds/schema/types.js";
+import { bareName, mustStruct } from "../../../api/kinds/schema/index.js";
+import type { FieldFact, TypeRef } from "../../../api/kinds/schema/types.js";
 
 /** A field that holds a value of the object. */
 interface ValueField {

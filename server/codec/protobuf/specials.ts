@@ -1,8 +1,8 @@
 /** Encodes and decodes the types whose JSON form differs from their protobuf form. */
 import { WireType } from "@bufbuild/protobuf/wire";
-import { canonicalQuantity } from "../../../apimachinery/quantity.js";
-import type { GoSpecial } from "../../../kinds/schema/types.js";
-import { formatDuration, parseDuration } from "../../../kinds/time.js";
+import { canonicalQuantity } from "../../../api/machinery/quantity.js";
+import type { GoSpecial } from "../../../api/kinds/schema/types.js";
+import { formatDuration, parseDuration } from "../../../api/kinds/time.js";
 import { rawJson } from "../decode.js";
 import { stringify } from "../encode.js";
 import { DecodeError } from "../errors.js";

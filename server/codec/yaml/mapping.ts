@@ -1,9 +1,9 @@
 /** A mapping while it is read: its keys in JSON's form, in the order of Go's maps. */
-import { define } from "../../../apimachinery/exact.js";
-import { quote } from "../../../apimachinery/field.js";
+import { define } from "../../../api/machinery/exact.js";
+import { quote } from "../../../api/machinery/field.js";
 import { DecodeError } from "../errors.js";
 import { NumberText } from "../json.js";
-import { goFloat } from "../yamlscalar.js";
+import { goFloat } from "../yaml-scalar.js";
 import { goSyntax, isFloat, type YamlScalar } from "./resolve.js";
 
 /** A key. `1` and `"1"` are different in YAML, but equal in JSON. */

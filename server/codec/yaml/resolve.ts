@@ -1,9 +1,9 @@
 /** Finds the types of scalars. Source: go.yaml.in/yaml/v2 resolve.go, and how encoding/json writes the result. */
-import { quote } from "../../../apimachinery/field.js";
+import { quote } from "../../../api/machinery/field.js";
 import { DecodeError } from "../errors.js";
 import { NumberText } from "../json.js";
 import { canonicalBase64 } from "../specials.js";
-import { FLOAT, INFINITE, isTimestamp, wholeNumber, wordValue } from "../yamlscalar.js";
+import { FLOAT, INFINITE, isTimestamp, wholeNumber, wordValue } from "../yaml-scalar.js";
 
 export type YamlScalar = string | number | boolean | null | NumberText;
 

@@ -4,7 +4,7 @@ import { BlockScalar } from "./block.js";
 import { YamlCursor, YamlSyntaxError } from "./cursor.js";
 import { PlainScalar } from "./plain.js";
 import { QuotedScalar } from "./quoted.js";
-import { readAnchor, readDirective, readTag } from "./marks.js";
+import { readAnchor, readDirective, readTag } from "./anchors-and-tags.js";
 import { type SimpleKey, YamlToken, type YamlTokenKind } from "./token.js";
 
 /** The maximum distance between the beginning of a key and its colon. */

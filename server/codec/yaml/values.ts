@@ -1,5 +1,5 @@
 /** Builds the value of a document: follows aliases and merges maps. Source: go.yaml.in/yaml/v2 decode.go, and sigs.k8s.io/yaml, which converts it to JSON. */
-import { exactText } from "../../../apimachinery/exact.js";
+import { exactText } from "../../../api/machinery/exact.js";
 import { DecodeError } from "../errors.js";
 import { RawText, WALKED_DEPTH } from "../json.js";
 import { type YamlKey, toYamlKey, Mapping } from "./mapping.js";

@@ -1,6 +1,6 @@
 /** Requests on built-in kinds. Source: apiserver pkg/endpoints/installer.go registerResourceHandlers. */
-import { scale } from "../../../kinds/autoscaling/scale/index.js";
-import type { Verb } from "../../../kinds/kind.js";
+import { scale } from "../../../api/kinds/autoscaling/scale/index.js";
+import type { Verb } from "../../../api/kinds/kind.js";
 import { badRequest, customError, methodNotSupported } from "../../errors.js";
 import type { PatchType } from "../../pipeline/patch.js";
 import { type KindRouting, resourceError } from "./routing.js";

@@ -1,17 +1,17 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
-import type { Kind } from "../../../kinds/kind.js";
-import { hasProtobuf } from "../../../kinds/schema/index.js";
-import type { RequestMetrics } from "../../counts/requests.js";
+import type { Kind } from "../../../api/kinds/kind.js";
+import { hasProtobuf } from "../../../api/kinds/schema/index.js";
+import type { RequestMetrics } from "../../metrics/requests.js";
 import type { ChosenHit, RequestFaults } from "../../faults/requests.js";
 import type { VerbResponse, RequestContext, Services, RequestTarget, UserInfo } from "../../pipeline/types.js";
 import type { StreamingRuntime } from "../../streams/pods.js";
 import { negotiate } from "../negotiate.js";
-import { getRequestDeadline } from "../patience.js";
+import { getRequestDeadline } from "../deadline.js";
 import type { WriteQuery } from "../query.js";
-import type { ResourcePath } from "../requestinfo.js";
+import type { ResourcePath } from "../request-info.js";
 import { parseIncludeObject, type ResponseOptions, sendResponse } from "../respond.js";
 import { Warnings } from "../warnings.js";
-import type { StreamClock } from "../watchstream.js";
+import type { StreamClock } from "../watch-stream.js";
 import type { KindRouting } from "./routing.js";
 
 /** What the handlers need of the server they are part of. */

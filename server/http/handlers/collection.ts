@@ -1,12 +1,12 @@
 /** Requests on a collection: list, watch and deletecollection. Source: apiserver pkg/endpoints/handlers get.go ListResource, delete.go DeleteCollection. */
-import { ALL_VERBS } from "../../../kinds/kind.js";
+import { ALL_VERBS } from "../../../api/kinds/kind.js";
 import { actionNotSupported } from "../../errors.js";
 import { removeCollection } from "../../pipeline/deletecollection.js";
 import { list } from "../../pipeline/list.js";
 import { resourceName } from "../../pipeline/objects.js";
-import { read } from "../../pipeline/reading.js";
+import { read } from "../../pipeline/read.js";
 import { parseSelection } from "../../pipeline/selection.js";
-import { auditOptions } from "../audited.js";
+import { auditOptions } from "../audit.js";
 import { decodeDeleteOptions } from "../body.js";
 import { parseDeleteQuery, parseListQuery } from "../query.js";
 import { sendPage } from "../respond.js";

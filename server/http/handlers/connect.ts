@@ -1,5 +1,5 @@
 /** Requests on subresources that are no view of their object: `pods/exec`, `pods/binding`, `services/proxy`. */
-import type { Kind } from "../../../kinds/kind.js";
+import type { Kind } from "../../../api/kinds/kind.js";
 import { loadOnce } from "../../codec/lazy.js";
 import { badRequest, notImplemented } from "../../errors.js";
 import { admitConnection, subresourceBodyType } from "../../pipeline/connect.js";
@@ -8,12 +8,12 @@ import { getResourceHook } from "../../pipeline/resources/types.js";
 import { getProxyPath } from "../../proxy/names.js";
 import type { PodCall } from "../../streams/call.js";
 import type { StreamingRuntime } from "../../streams/pods.js";
-import { auditObject } from "../audited.js";
+import { auditObject } from "../audit.js";
 import { decodeBody } from "../body.js";
-import { connectOptions } from "../connectoptions.js";
+import { connectOptions } from "../connect-options.js";
 import { negotiate } from "../negotiate.js";
 import { parseWriteQuery } from "../query.js";
-import { stripQuery } from "../requestinfo.js";
+import { stripQuery } from "../request-info.js";
 import { type ResourceCall, VERB_BY_METHOD } from "./call.js";
 
 const loadStreams = loadOnce(() => import("../../streams/index.js"));

@@ -1,8 +1,8 @@
 /** Requests on custom kinds. Source: apiextensions-apiserver pkg/apiserver/customresource_handler.go ServeHTTP. */
-import { customPrinter } from "../../../kinds/apiextensions/objects/printer.js";
-import { scale } from "../../../kinds/autoscaling/scale/index.js";
-import type { Verb } from "../../../kinds/kind.js";
-import { AGE_COLUMN } from "../../../kinds/printing.js";
+import { customPrinter } from "../../../api/kinds/apiextensions/objects/printer.js";
+import { scale } from "../../../api/kinds/autoscaling/scale/index.js";
+import type { Verb } from "../../../api/kinds/kind.js";
+import { AGE_COLUMN } from "../../../api/kinds/printing.js";
 import { badRequest, isBadRequest, notFound, actionNotSupported, unsupportedMediaType } from "../../errors.js";
 import { resourceName } from "../../pipeline/objects.js";
 import { CUSTOM_PATCH_TYPES } from "../../pipeline/patch.js";

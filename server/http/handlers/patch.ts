@@ -1,7 +1,7 @@
 import { type PatchBody, type PatchType, patch } from "../../pipeline/patch.js";
-import { auditPatch } from "../audited.js";
+import { auditPatch } from "../audit.js";
 import { decodeApply } from "../body.js";
-import { getContentType } from "../contenttype.js";
+import { getContentType } from "../content-type.js";
 import { parseWriteQuery } from "../query.js";
 import type { ResourceCall } from "./call.js";
 

@@ -1,8 +1,8 @@
-import type { Kind, Verb } from "../../../kinds/kind.js";
-import { isUpstreamResource } from "../../../kinds/upstream.js";
+import type { Kind, Verb } from "../../../api/kinds/kind.js";
+import { isUpstreamResource } from "../../../api/kinds/upstream.js";
 import { type ApiError, resourceNotImplemented, unknownResource } from "../../errors.js";
 import type { PatchType } from "../../pipeline/patch.js";
-import type { ResourcePath } from "../requestinfo.js";
+import type { ResourcePath } from "../request-info.js";
 import type { ResourceCall } from "./call.js";
 
 /**

@@ -1,7 +1,7 @@
 /** Requests on `/scale`. */
-import { readOne } from "../../pipeline/reading.js";
+import { readOne } from "../../pipeline/read.js";
 import { getScale, putScale, SCALE_SCHEMA } from "../../pipeline/scale.js";
-import { auditObject } from "../audited.js";
+import { auditObject } from "../audit.js";
 import { decodeBody } from "../body.js";
 import { parseWriteQuery } from "../query.js";
 import type { ResourceCall, ResourceHandler } from "./call.js";

@@ -1,12 +1,12 @@
 import type { Selection } from "../../pipeline/selection.js";
 import { tooOldToWatch } from "../../pipeline/watch.js";
-import { getFaultTarget, registerWatch, isSilentFromStart } from "../faulty.js";
+import { getFaultTarget, registerWatch, isSilentFromStart } from "../fault-injection.js";
 import { getProtobufEncoder } from "../protobuf.js";
 import type { ListQuery } from "../query.js";
 import type { ResponseOptions } from "../respond.js";
 import { getWebSocketConnection } from "../upgrade.js";
-import { bodyOutput, makePausable, webSocketOutput } from "../watchoutput.js";
-import { streamWatch } from "../watchstream.js";
+import { bodyOutput, makePausable, webSocketOutput } from "../watch-output.js";
+import { streamWatch } from "../watch-stream.js";
 import type { ResourceCall } from "./call.js";
 
 /** Opens a watch, as the body of the answer or over WebSocket. Source: handlers.serveWatchHandler. */

@@ -1,5 +1,5 @@
-import { ALL_VERBS, type Kind } from "../../../kinds/kind.js";
-import type { CustomSchema } from "../../../kinds/schema/schema.js";
+import { ALL_VERBS, type Kind } from "../../../api/kinds/kind.js";
+import type { CustomSchema } from "../../../api/kinds/schema/schema.js";
 import { CODES, type OpenApiDocument, type Param, type Payload, type OpenApiOperation } from "./model.js";
 import { metaParams, type ParamText, pathParam, prettyParam } from "./options.js";
 import type { Schemas, SchemaText } from "./schemas.js";

@@ -1,12 +1,12 @@
-import { escaped } from "../../../apimachinery/gojson.js";
-import type { Kind } from "../../../kinds/kind.js";
-import { type Descriptions, descriptions } from "../../../kinds/schema/descriptions.js";
-import { KINDS } from "../../../kinds/registry.js";
-import { NEWEST, type Release } from "../../../kinds/releases/index.js";
+import { escaped } from "../../../api/machinery/go-json.js";
+import type { Kind } from "../../../api/kinds/kind.js";
+import { type Descriptions, descriptions } from "../../../api/kinds/schema/descriptions.js";
+import { KINDS } from "../../../api/kinds/registry.js";
+import { NEWEST, type Release } from "../../../api/kinds/releases/index.js";
 import { customRoutes, defineCustom } from "./custom.js";
 import { HASHES } from "./hashes.js";
 import type { OpenApiDocument, OpenApiOperation } from "./model.js";
-import { groupRoute, ROOT_DOCUMENTS, versionRoute } from "./nonresource.js";
+import { groupRoute, ROOT_DOCUMENTS, versionRoute } from "./non-resource.js";
 import { encode } from "./protobuf/encode.js";
 import { V2_MESSAGES } from "./protobuf/v2.js";
 import { V3_MESSAGES } from "./protobuf/v3.js";

@@ -1,4 +1,4 @@
-import { fieldsOf } from "../../../kinds/schema/index.js";
+import { fieldsOf } from "../../../api/kinds/schema/index.js";
 import type { Param } from "./model.js";
 
 /** The description of a query parameter; undefined where there is none. */

@@ -1,5 +1,5 @@
-import { ALL_VERBS, type Kind, type Verb } from "../../../kinds/kind.js";
-import { gvkType } from "../../../kinds/schema/index.js";
+import { ALL_VERBS, type Kind, type Verb } from "../../../api/kinds/kind.js";
+import { gvkType } from "../../../api/kinds/schema/index.js";
 import { getSubresourceView } from "../../pipeline/strategy.js";
 import { CODES, type OpenApiMethod, type Param, type Payload, type OpenApiOperation } from "./model.js";
 import { metaParams, objectParams, type ParamText, pathParam, prettyParam } from "./options.js";

@@ -1,5 +1,5 @@
-import { NEWEST, type Release } from "../../../kinds/releases/index.js";
-import { type FieldFact, type StructFact, structFact, type TypeRef } from "../../../kinds/schema/index.js";
+import { NEWEST, type Release } from "../../../api/kinds/releases/index.js";
+import { type FieldFact, type StructFact, structFact, type TypeRef } from "../../../api/kinds/schema/index.js";
 import type { OpenApiDocument, Payload } from "./model.js";
 import { SCHEME_VERSIONS, SERVERS_ONLY } from "./scheme.js";
 

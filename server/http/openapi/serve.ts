@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { FastifyReply } from "fastify";
 import { parseAccept } from "../accept.js";
-import type { NonResourceRequest } from "../nonresource.js";
+import type { NonResourceRequest } from "../non-resource.js";
 import type { OpenApiDocuments } from "./documents.js";
 import type { RenderedDocument } from "./rendered.js";
 

@@ -4,8 +4,8 @@
  */
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import { sendPlainText, plainNotFound } from "../plain.js";
-import type { NonResourceRequest } from "../nonresource.js";
+import { sendPlainText, plainNotFound } from "../plain-text.js";
+import type { NonResourceRequest } from "../non-resource.js";
 import { type CpuProfile, toPprof } from "./profile.js";
 
 /** Records the CPU time until the promise ends. */

@@ -1,9 +1,9 @@
-import { parseCertificateRequest, RequestError } from "../../../kinds/certificates/request.js";
-import { quote } from "../../../apimachinery/field.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import { semanticEqual } from "../../../kinds/validation/equality.js";
+import { parseCertificateRequest, RequestError } from "../../../api/kinds/certificates/request.js";
+import { quote } from "../../../api/machinery/field.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import type { DecisionServices, RequestContext } from "../types.js";
-import { admissionForbidden } from "./refusal.js";
+import { admissionForbidden } from "./errors.js";
 import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
 
 const isSigningRequest = ({ kind }: AdmissionAttributes): boolean => kind.group === "certificates.k8s.io" && kind.resource === "certificatesigningrequests";

@@ -1,13 +1,13 @@
 import { PendingDecision } from "../deciding.js";
 import { certificateApproval, certificateSigning, certificateSubjectRestriction } from "./certificates.js";
-import { claimResize } from "./claimresize.js";
-import { defaultIngressClass } from "./defaultingressclass.js";
-import { defaultStorageClass } from "./defaultstorageclass.js";
+import { claimResize } from "./claim-resize.js";
+import { defaultIngressClass } from "./default-ingressclass.js";
+import { defaultStorageClass } from "./default-storageclass.js";
 import { defaultTolerationSeconds } from "./defaulttolerationseconds.js";
-import { definitionTerminating } from "./definitionterminating.js";
+import { definitionTerminating } from "./definition-terminating.js";
 import { limitRanger } from "./limitranger.js";
-import { namespaceLifecycle } from "./namespacelifecycle.js";
-import { nodeDeclaredFeatures, podResize } from "./podresize.js";
+import { namespaceLifecycle } from "./namespace-lifecycle.js";
+import { nodeDeclaredFeatures, podResize } from "./pod-resize.js";
 import { podSecurity } from "./podsecurity/index.js";
 import { podTopologyLabels } from "./podtopologylabels.js";
 import { priority } from "./priority.js";
@@ -15,7 +15,7 @@ import { resourceQuota } from "./resourcequota.js";
 import { runtimeClass } from "./runtimeclass.js";
 import { serviceAccount } from "./serviceaccount.js";
 import { storageObjectInUseProtection } from "./storageobjectinuseprotection.js";
-import type { AdmissionSettings } from "./switches.js";
+import type { AdmissionSettings } from "./plugin-flags.js";
 import { taintNodesByCondition } from "./taintnodesbycondition.js";
 import type { Admission, AdmissionOperation, AdmissionPlugin, AdmissionAttributes, ReinvocationContext } from "./types.js";
 

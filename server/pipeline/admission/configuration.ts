@@ -1,12 +1,12 @@
 /** Reads a file for `--admission-control-config-file`. Source: apiserver pkg/admission/config.go. */
-import { exactText } from "../../../apimachinery/exact.js";
-import type { PodSecuritySettings } from "../../../kinds/podsecurity/settings.js";
-import type { AdmissionConfiguration } from "../../../kinds/schema/api/apiserver.v1.js";
-import { type BuiltInSchema, builtIn } from "../../../kinds/schema/schema.js";
+import { exactText } from "../../../api/machinery/exact.js";
+import type { PodSecuritySettings } from "../../../api/kinds/podsecurity/settings.js";
+import type { AdmissionConfiguration } from "../../../api/kinds/schema/api/apiserver.v1.js";
+import { type BuiltInSchema, builtIn } from "../../../api/kinds/schema/schema.js";
 import { apiVersionText } from "../../codec/body.js";
 import { readDocument, createNotRegisteredError } from "../../codec/document.js";
 import { DecodeError } from "../../codec/errors.js";
-import { type AdmissionSettings, type AdmissionPluginFlags, isPluginEnabled } from "./switches.js";
+import { type AdmissionSettings, type AdmissionPluginFlags, isPluginEnabled } from "./plugin-flags.js";
 
 interface ConfigurationFormat {
   readonly kind: string;

@@ -1,4 +1,4 @@
-import type { Toleration } from "../../../kinds/schema/api/core.v1.js";
+import type { Toleration } from "../../../api/kinds/schema/api/core.v1.js";
 import type { AdmissionPlugin } from "./types.js";
 
 const NOT_READY = "node.kubernetes.io/not-ready";

@@ -1,11 +1,11 @@
-import { aggregateContainers } from "../../../kinds/core/pod/requirements.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import { canonicalQuantity, compareQuantity, isZeroQuantity, quantityMilliValue, quantityValue } from "../../../apimachinery/quantity.js";
-import { amountOf, type SomeList, sortedAmounts } from "../../../kinds/resourcelist.js";
-import type { Container, LimitRangeItem, PodSpec } from "../../../kinds/schema/api/core.v1.js";
+import { aggregateContainers } from "../../../api/kinds/core/pod/requirements.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { canonicalQuantity, compareQuantity, isZeroQuantity, quantityMilliValue, quantityValue } from "../../../api/machinery/quantity.js";
+import { amountOf, type SomeList, sortedAmounts } from "../../../api/kinds/resource-list.js";
+import type { Container, LimitRangeItem, PodSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import type { DecisionServices } from "../types.js";
 import { LIMIT_RANGES, lookupObjects } from "./lookup.js";
-import { admissionForbidden } from "./refusal.js";
+import { admissionForbidden } from "./errors.js";
 import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";

@@ -1,5 +1,5 @@
-import { storageKey, storagePrefix } from "../../../kinds/kind.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import { storageKey, storagePrefix } from "../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { decodeEntry } from "../objects.js";
 import type { ReadServices } from "../types.js";
 

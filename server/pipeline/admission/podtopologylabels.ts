@@ -1,5 +1,5 @@
 import type { DecisionServices } from "../types.js";
-import { REGION, ZONE } from "../../../kinds/core/node/labels.js";
+import { REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
 import { NODES, lookupObject } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 

@@ -1,7 +1,7 @@
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { lookupObject, lookupObjects, PRIORITY_CLASSES } from "./lookup.js";
 import type { DecisionServices } from "../types.js";
-import { admissionForbidden } from "./refusal.js";
+import { admissionForbidden } from "./errors.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** The class of pods that name none: the lowest of those that say so. */

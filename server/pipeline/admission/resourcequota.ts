@@ -1,11 +1,11 @@
-import { chargeQuotas, evaluatorOf, type QuotaFacts } from "../../../kinds/core/resourcequota/usage/index.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import { equalLists } from "../../../kinds/resourcelist.js";
+import { chargeQuotas, evaluatorOf, type QuotaFacts } from "../../../api/kinds/core/resourcequota/usage/index.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { equalLists } from "../../../api/kinds/resource-list.js";
 import { toStorageVersion } from "../objects.js";
 import { modifyInTransaction } from "../put.js";
 import type { DecisionServices, RequestContext } from "../types.js";
 import { DEVICE_CLASSES, lookupObject, lookupObjects, PODS, RESOURCE_CLAIMS, RESOURCE_QUOTAS } from "./lookup.js";
-import { admissionForbidden } from "./refusal.js";
+import { admissionForbidden } from "./errors.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** What a quota is charged with is written by the server itself. */

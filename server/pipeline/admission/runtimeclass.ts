@@ -1,11 +1,11 @@
-import { quote } from "../../../apimachinery/field.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import { equalLists } from "../../../kinds/resourcelist.js";
-import type { Toleration } from "../../../kinds/schema/api/core.v1.js";
-import { semanticEqual } from "../../../kinds/validation/equality.js";
+import { quote } from "../../../api/machinery/field.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { equalLists } from "../../../api/kinds/resource-list.js";
+import type { Toleration } from "../../../api/kinds/schema/api/core.v1.js";
+import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import type { DecisionServices } from "../types.js";
 import { lookupObject, RUNTIME_CLASSES } from "./lookup.js";
-import { admissionForbidden } from "./refusal.js";
+import { admissionForbidden } from "./errors.js";
 import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
 
 /** What a pod's runtime costs, and where it runs, comes from its class. Source: plugin/pkg/admission/runtimeclass. */

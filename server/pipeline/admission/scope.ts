@@ -1,12 +1,12 @@
 /** The variables of expressions for a request. Sources: apiserver pkg/admission/plugin/cel/{activation,condition}.go. */
-import type { ExpressionScope } from "../../../kinds/admissionregistration/expressions.js";
-import { questionText } from "../../../kinds/admissionregistration/review.js";
-import { celValue } from "../../../cel/evaluate/json.js";
-import type { CelValue } from "../../../cel/evaluate/values.js";
-import { type AccessCheck, CelAuthorizer, ResourceCheck } from "../../../cel/library/access.js";
-import { RawText } from "../../../apimachinery/exact.js";
-import type { Kind } from "../../../kinds/kind.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { ExpressionScope } from "../../../api/kinds/admissionregistration/expressions.js";
+import { questionText } from "../../../api/kinds/admissionregistration/review.js";
+import { celValue } from "../../../api/cel/evaluate/json.js";
+import type { CelValue } from "../../../api/cel/evaluate/values.js";
+import { type AccessCheck, CelAuthorizer, ResourceCheck } from "../../../api/cel/library/access.js";
+import { RawText } from "../../../api/machinery/exact.js";
+import type { Kind } from "../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import type { DecisionServices, RequestContext } from "../types.js";
 import { createAdmissionRequest, type VersionedAttributes } from "./webhooks/call.js";
 import type { WebhookRequest } from "./webhooks/matching.js";

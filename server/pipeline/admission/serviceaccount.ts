@@ -1,10 +1,10 @@
-import { quote } from "../../../apimachinery/field.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import type { Container, PodSpec, Volume } from "../../../kinds/schema/api/core.v1.js";
+import { quote } from "../../../api/machinery/field.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type { Container, PodSpec, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import { generateName } from "../names.js";
 import type { DecisionServices } from "../types.js";
 import { lookupObject, SERVICE_ACCOUNTS } from "./lookup.js";
-import { admissionForbidden } from "./refusal.js";
+import { admissionForbidden } from "./errors.js";
 import type { AdmissionPlugin, AdmissionAttributes } from "./types.js";
 
 const TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";

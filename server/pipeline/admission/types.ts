@@ -1,5 +1,5 @@
-import type { Kind } from "../../../kinds/kind.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { Kind } from "../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import type { DecisionServices, RequestContext } from "../types.js";
 
 export type AdmissionOperation = "CREATE" | "UPDATE" | "DELETE" | "CONNECT";

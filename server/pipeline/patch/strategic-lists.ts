@@ -3,7 +3,7 @@
  * interleaved along the live list. Source: apimachinery strategicpatch normalizeElementOrder, mergeSortedSlice.
  */
 import { bareError, customError } from "../../errors.js";
-import { goPlain, goTypeOf, isObject } from "../../../kinds/gofmt.js";
+import { goPlain, goTypeOf, isObject } from "../../../api/kinds/go-fmt.js";
 import type { PatchDocument } from "./apply/values.js";
 
 export type PatchItem = unknown;

@@ -1,12 +1,12 @@
-import { define } from "../../../apimachinery/exact.js";
-import { quote } from "../../../apimachinery/field.js";
-import { fieldsOf, structFact } from "../../../kinds/schema/index.js";
-import type { BuiltInSchema } from "../../../kinds/schema/schema.js";
-import type { FieldFact, TypeRef } from "../../../kinds/schema/types.js";
+import { define } from "../../../api/machinery/exact.js";
+import { quote } from "../../../api/machinery/field.js";
+import { fieldsOf, structFact } from "../../../api/kinds/schema/index.js";
+import type { BuiltInSchema } from "../../../api/kinds/schema/schema.js";
+import type { FieldFact, TypeRef } from "../../../api/kinds/schema/types.js";
 import { badRequest, bareError } from "../../errors.js";
-import { goPlain, goTypeOf, isObject, jsonKind } from "../../../kinds/gofmt.js";
-import { checkNumbers, patchValue } from "./jsonpatch.js";
-import { withoutNulls } from "./mergepatch.js";
+import { goPlain, goTypeOf, isObject, jsonKind } from "../../../api/kinds/go-fmt.js";
+import { checkNumbers, patchValue } from "./json-patch.js";
+import { withoutNulls } from "./merge-patch.js";
 import { deleteScalars, type PatchItem, mergeScalars, normalizeOrder, partition, sliceElementType, validateOrder } from "./strategic-lists.js";
 import type { PatchDocument } from "./apply/values.js";
 

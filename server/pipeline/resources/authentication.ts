@@ -2,7 +2,7 @@
  * Reviews that tell a client the user of a token, or its own user. Sources: pkg/registry/authentication/tokenreview,
  * pkg/registry/authentication/selfsubjectreview.
  */
-import type { TokenReviewSpec } from "../../../kinds/schema/api/authentication.v1.js";
+import type { TokenReviewSpec } from "../../../api/kinds/schema/api/authentication.v1.js";
 import { InvalidCredentialsError } from "../../auth/authenticator.js";
 import { badRequest } from "../../errors.js";
 import { timestamp } from "../objects.js";

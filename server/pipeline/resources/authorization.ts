@@ -1,9 +1,9 @@
 /** Reviews that tell a client what a user may do. Sources: pkg/registry/authorization/<kind>/rest.go, pkg/registry/authorization/util. */
-import { findSome } from "../../../apimachinery/field.js";
-import { parseFieldSelector } from "../../../kinds/fields.js";
-import { labelSelectorAsSelector, parseLabelSelector } from "../../../kinds/labels.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import type * as v1 from "../../../kinds/schema/api/authorization.v1.js";
+import { findSome } from "../../../api/machinery/field.js";
+import { parseFieldSelector } from "../../../api/kinds/fields.js";
+import { labelSelectorAsSelector, parseLabelSelector } from "../../../api/kinds/labels.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type * as v1 from "../../../api/kinds/schema/api/authorization.v1.js";
 import { type AuthorizationAttributes, aggregate } from "../../auth/authorizer.js";
 import { badRequest, invalid } from "../../errors.js";
 import type { DecisionServices, RequestTarget, UserInfo } from "../types.js";

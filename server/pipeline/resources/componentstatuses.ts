@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import type { ResourceHook } from "./types.js";
 
 /** The ports at which kube-apiserver checks the health of other components. Source: pkg/registry/core/rest serversToValidate. */

@@ -1,4 +1,4 @@
-import { markedForDeletion } from "../../../kinds/apiextensions/definition/deletion.js";
+import { markedForDeletion } from "../../../api/kinds/apiextensions/definition/deletion.js";
 import { checkPreconditions } from "./preconditions.js";
 import type { ResourceHook } from "./types.js";
 

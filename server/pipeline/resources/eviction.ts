@@ -1,18 +1,18 @@
-import { invalid as invalidField } from "../../../apimachinery/field.js";
-import { storageKey } from "../../../kinds/kind.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import type { PodCondition } from "../../../kinds/schema/api/core.v1.js";
+import { invalid as invalidField } from "../../../api/machinery/field.js";
+import { storageKey } from "../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type { PodCondition } from "../../../api/kinds/schema/api/core.v1.js";
 import { badRequest, bareError, invalid, isConflict, notFound } from "../../errors.js";
 import { commit } from "../commit.js";
 import { admitBody } from "../connect.js";
 import { decideWithoutWrite } from "../deciding.js";
 import { checkPreconditions, type DeleteParameters, remove } from "../delete.js";
-import { validateDeleteOptions } from "../deleteoptions.js";
+import { validateDeleteOptions } from "../delete-options.js";
 import { get } from "../get.js";
 import { objectResponse, canonicalize, copyToEdit, timestamp } from "../objects.js";
 import type { VerbResponse, DecisionServices, RequestContext, Services, RequestTarget } from "../types.js";
-import { findDisruptionBudget, takeDisruption, createBudgetBusyError } from "./budget.js";
-import { withPodCondition } from "./podconditions.js";
+import { findDisruptionBudget, takeDisruption, createBudgetBusyError } from "./disruption-budget.js";
+import { withPodCondition } from "./pod-conditions.js";
 
 type EvictionOptions = DeleteParameters & { readonly dryRun?: readonly string[] };
 

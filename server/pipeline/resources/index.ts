@@ -1,7 +1,7 @@
 import type { TokenIssuer } from "../../auth/serviceaccounts/index.js";
-import { metricsHooks } from "../../resourcemetrics/hooks.js";
-import type { UsageSource } from "../../resourcemetrics/measured.js";
-import { admissionPolicyHooks } from "./admissionpolicies.js";
+import { metricsHooks } from "../../resource-metrics/hooks.js";
+import type { UsageSource } from "../../resource-metrics/usage.js";
+import { admissionPolicyHooks } from "./admission-policies.js";
 import { authenticationReviews } from "./authentication.js";
 import { authorizationReviews } from "./authorization.js";
 import { componentStatuses } from "./componentstatuses.js";

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { type DeleteParameters, deletionFinalizers } from "../delete.js";
 import { timestamp } from "../objects.js";
 import { checkPreconditions } from "./preconditions.js";

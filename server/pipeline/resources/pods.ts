@@ -1,13 +1,13 @@
-import { quote } from "../../../apimachinery/field.js";
-import { storageKey } from "../../../kinds/kind.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import { quote } from "../../../api/machinery/field.js";
+import { storageKey } from "../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { badRequest, bareError, conflict, notFound, unknownResource } from "../../errors.js";
 import { commit } from "../commit.js";
 import { admitBody } from "../connect.js";
 import { objectResponse, canonicalize, copyToEdit, timestamp } from "../objects.js";
 import type { VerbResponse, RequestContext, Services, RequestTarget } from "../types.js";
 import { evict } from "./eviction.js";
-import { withPodCondition } from "./podconditions.js";
+import { withPodCondition } from "./pod-conditions.js";
 import type { ResourceHook } from "./types.js";
 
 const BINDING = { group: "", resource: "pods/binding" };

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { conflict, type GroupResource } from "../../errors.js";
 import type { DeleteParameters } from "../delete.js";
 

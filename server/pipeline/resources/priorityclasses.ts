@@ -1,4 +1,4 @@
-import { SYSTEM_PRIORITY_CLASSES } from "../../../kinds/scheduling/priorityclass/index.js";
+import { SYSTEM_PRIORITY_CLASSES } from "../../../api/kinds/scheduling/priorityclass/index.js";
 import { forbidden } from "../../errors.js";
 import { resourceName } from "../objects.js";
 import type { ResourceHook } from "./types.js";

@@ -3,13 +3,13 @@
  * pkg/registry/rbac/{role,clusterrole,rolebinding,clusterrolebinding}/policybased, pkg/registry/rbac/escalation_check.go, pkg/registry/rbac/validation
  * ConfirmNoEscalation.
  */
-import { quote } from "../../../apimachinery/field.js";
-import type { Kind } from "../../../kinds/kind.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import { findUncoveredRules } from "../../../kinds/rbac/escalation.js";
-import { describeMissing, quoteAll } from "../../../kinds/rbac/rules.js";
-import type { PolicyRule, RoleRef } from "../../../kinds/schema/api/rbac.v1.js";
-import { semanticEqual } from "../../../kinds/validation/equality.js";
+import { quote } from "../../../api/machinery/field.js";
+import type { Kind } from "../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { findUncoveredRules } from "../../../api/kinds/rbac/escalation.js";
+import { describeMissing, quoteAll } from "../../../api/kinds/rbac/rules.js";
+import type { PolicyRule, RoleRef } from "../../../api/kinds/schema/api/rbac.v1.js";
+import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { aggregate, isPrivileged } from "../../auth/authorizer.js";
 import { clusterRules, type MissingRole, namespaceRules, getRoleReferenceRules } from "../../auth/rbac/resolver.js";
 import { bareError, forbidden, notFound, qualifiedResource } from "../../errors.js";

@@ -2,18 +2,18 @@
  * What claims are checked for beyond themselves: access for administrators wants a label on the namespace, and a status says who may write which part of
  * it. Sources: pkg/registry/resource/utils.go, pkg/registry/resource/resourceclaim/strategy.go.
  */
-import { internalEqual } from "../../../kinds/core/pod/internal.js";
-import { type FieldError, forbidden, internal } from "../../../apimachinery/field.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import { internalEqual } from "../../../api/kinds/core/pod/internal.js";
+import { type FieldError, forbidden, internal } from "../../../api/machinery/field.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import type {
   AllocatedDeviceStatus,
   AllocationResult,
   DeviceRequest,
   DeviceRequestAllocationResult,
   ResourceClaimStatus,
-} from "../../../kinds/schema/api/resource.v1.js";
-import { semanticEqual } from "../../../kinds/validation/equality.js";
-import { nameIsDNSSubdomain } from "../../../apimachinery/names.js";
+} from "../../../api/kinds/schema/api/resource.v1.js";
+import { semanticEqual } from "../../../api/kinds/validation/equality.js";
+import { nameIsDNSSubdomain } from "../../../api/machinery/names.js";
 import type { ResourceAttributes } from "../../auth/authorizer.js";
 import { forbiddenStatusError } from "../../auth/forbidden.js";
 import { splitServiceAccountUsername } from "../../auth/impersonation.js";

@@ -1,15 +1,15 @@
 /** POST serviceaccounts/NAME/token: a token for an account. Source: pkg/registry/core/serviceaccount/storage/token.go. */
-import { tokenRequest } from "../../../kinds/authentication/tokenrequest/index.js";
-import { quote, invalid as wrong } from "../../../apimachinery/field.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import type { BoundObjectReference, TokenRequestSpec } from "../../../kinds/schema/api/authentication.v1.js";
+import { tokenRequest } from "../../../api/kinds/authentication/tokenrequest/index.js";
+import { quote, invalid as wrong } from "../../../api/machinery/field.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type { BoundObjectReference, TokenRequestSpec } from "../../../api/kinds/schema/api/authentication.v1.js";
 import { type BoundObjects, getPodNode } from "../../auth/serviceaccounts/claims.js";
 import type { TokenIssuer } from "../../auth/serviceaccounts/index.js";
 import { badRequest, conflict, invalid, notFound } from "../../errors.js";
 import { NODES, lookupObject } from "../admission/lookup.js";
 import type { AdmissionAttributes } from "../admission/types.js";
 import { decideWithoutWrite } from "../deciding.js";
-import { trackUpdate } from "../managed.js";
+import { trackUpdate } from "../managed-fields.js";
 import { ensureNamespace, dedupOwnerReferences, setTypeMeta } from "../metadata.js";
 import { objectResponse, canonicalize, copyToEdit, timestamp } from "../objects.js";
 import type { VerbResponse, DecisionServices, RequestContext, RequestTarget } from "../types.js";

@@ -1,21 +1,21 @@
 /** A Service and the IPAddress of its cluster IP are in one commit: a crash cannot leave one without the other, and two Services never get one address. */
-import { initIPFamilies, needsHealthCheckNodePort, needsNodePort, normalizeClusterIPs, patchAllocatedValues } from "../../../kinds/core/service/index.js";
-import { invalid as invalidField, quote } from "../../../apimachinery/field.js";
-import { apiVersionOf, type Kind, storageKey, storagePrefix } from "../../../kinds/kind.js";
-import { addressName, addressObject } from "../../../kinds/networking/ipaddress/allocation.js";
-import type { KubeObject, ManagedFieldsEntry } from "../../../kinds/object.js";
-import type { ServicePort } from "../../../kinds/schema/api/core.v1.js";
+import { initIPFamilies, needsHealthCheckNodePort, needsNodePort, normalizeClusterIPs, patchAllocatedValues } from "../../../api/kinds/core/service/index.js";
+import { invalid as invalidField, quote } from "../../../api/machinery/field.js";
+import { apiVersionOf, type Kind, storageKey, storagePrefix } from "../../../api/kinds/kind.js";
+import { addressName, addressObject } from "../../../api/kinds/networking/ipaddress/allocation.js";
+import type { KubeObject, ManagedFieldsEntry } from "../../../api/kinds/object.js";
+import type { ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
 import { bareError, internalError, invalid } from "../../errors.js";
 import { lookupObjects, SERVICE_CIDRS, SERVICES } from "../admission/lookup.js";
 import { commitInTransaction } from "../commit.js";
 import { remove } from "../delete.js";
-import { trackUpdate } from "../managed.js";
+import { trackUpdate } from "../managed-fields.js";
 import { timestamp } from "../objects.js";
 import type { DecisionServices, RequestContext } from "../types.js";
-import { PortOperation, type PortRange } from "./nodeports.js";
-import { type AddressRange, ALLOCATED, addressNumber, addressRanges, pickFreeAddress, MISMATCHED, NOT_READY, notInRange, rangeContains } from "./serviceips.js";
+import { PortOperation, type PortRange } from "./node-ports.js";
+import { type AddressRange, ALLOCATED, addressNumber, addressRanges, pickFreeAddress, MISMATCHED, NOT_READY, notInRange, rangeContains } from "./service-ips.js";
 import type { ResourceHook } from "./types.js";
-import type { PartialServiceSpec } from "../../../kinds/core/service/types.js";
+import type { PartialServiceSpec } from "../../../api/kinds/core/service/types.js";
 
 /** What a cluster hands out to its Services. */
 export interface ServiceRanges {

@@ -1,6 +1,6 @@
-import type { FieldError } from "../../../apimachinery/field.js";
-import type { Kind } from "../../../kinds/kind.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { FieldError } from "../../../api/machinery/field.js";
+import type { Kind } from "../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import type { DeleteParameters } from "../delete.js";
 import type { Selection } from "../selection.js";
 import type { VerbResponse, DecisionServices, ReadServices, RequestContext, Services, RequestTarget } from "../types.js";

@@ -3,7 +3,7 @@
  */
 import type { Duplex } from "node:stream";
 import type { WireClock } from "../call.js";
-import { Backpressure } from "../valve.js";
+import { Backpressure } from "../backpressure.js";
 import { dataFrame, type SpdyFrame, FrameReader, goAwayFrame, pingFrame, RESET, replyFrame, resetFrame } from "./frames.js";
 import { type SpdyHeaders, HeaderWriter, SpdyError } from "./headers.js";
 import { type SpdyTransport, SpdyStream } from "./stream.js";

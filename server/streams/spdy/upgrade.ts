@@ -1,7 +1,7 @@
 /** Upgrades a request to a SPDY connection. Sources: httpstream.Handshake, spdy.UpgradeResponse. */
 import type { IncomingHttpHeaders } from "node:http";
 import type { Duplex } from "node:stream";
-import { sendPlainText } from "../../http/plain.js";
+import { sendPlainText } from "../../http/plain-text.js";
 import type { UpgradeConnection } from "../../http/upgrade.js";
 import type { StreamCall } from "../call.js";
 

@@ -6,7 +6,7 @@ import { describeLoad, readDescription } from "../../../cli/load/description.js"
 import { type LoadStep, planLoad, spread } from "../../../cli/load/plan.js";
 import { type LoadRate, momentsOf } from "../../../cli/load/rate.js";
 import { compileTemplate } from "../../../cli/load/template.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/components/random.js";
 
 const AT = { folder: "/", name: "Shop 2" };
 const DEPLOYMENT = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec: { replicas: "{{2..6}}" } };

@@ -7,11 +7,11 @@ import { mustAgree } from "../../../cli/load/agreement.js";
 import { describeLoad } from "../../../cli/load/description.js";
 import { removeOwned } from "../../../cli/load/owned.js";
 import { play } from "../../../cli/load/player.js";
-import { watchPods } from "../../../cli/load/podwatch.js";
+import { watchPods } from "../../../cli/load/pod-watch.js";
 import { formatSummary, LoadReport, type LoadSummary } from "../../../cli/load/report.js";
 import { describedSource, type LoadSource, type LoadTarget, recordedSource } from "../../../cli/load/source.js";
 import { type AuditEvent, type Cluster, startCluster } from "../../../cluster/index.js";
-import { type RestTransport, createTransport } from "../../../cluster/remote.js";
+import { type RestTransport, createTransport } from "../../../client/remote/transport.js";
 
 const { signal } = new AbortController();
 const pod = { containers: [{ name: "nginx", image: "nginx" }] };

@@ -2,10 +2,10 @@ import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { Latencies } from "../../../cli/load/latencies.js";
 import { play } from "../../../cli/load/player.js";
-import { PodTimes } from "../../../cli/load/podtimes.js";
+import { PodTimes } from "../../../cli/load/pod-times.js";
 import { LoadReport } from "../../../cli/load/report.js";
 import type { LoadRequest } from "../../../cli/load/request.js";
-import type { RestTransport } from "../../../cluster/remote.js";
+import type { RestTransport } from "../../../client/remote/transport.js";
 
 const request = (object: string, more: Partial<LoadRequest> = {}): LoadRequest => ({
   at: 0,

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { generateCertificates } from "../../../server/auth/ca.js";
-import { ROOT } from "../../presubmit/files.js";
+import { ROOT } from "../../repository/files.js";
 import { scratch } from "../../storage/helpers.js";
 import { until, type Wired, wire } from "../../support/cluster.js";
 import { freePort } from "../../support/ports.js";

@@ -1,7 +1,7 @@
 import { createRemoteClient, createRemoteInformers } from "../../../client/remote/index.js";
-import { createTransport } from "../../../cluster/remote.js";
+import { createTransport } from "../../../client/remote/transport.js";
 import { generateCertificates } from "../../../server/auth/ca.js";
-import { appOf } from "../../pipeline/world.js";
+import { appOf } from "../../server/pipeline/world.js";
 import { describeClient, PODS } from "../contract.js";
 
 describeClient("over HTTPS", async (made) => {

@@ -1,7 +1,7 @@
 /** A server that answers what a test tells it, also wrongly. */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 
 export interface FakeRequest {
   readonly method: string;

@@ -1,8 +1,8 @@
 import { getEventListeners, once } from "node:events";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { createRemoteClient, createRemoteInformers, type RemoteInformers, type RemoteInformersOptions } from "../../../client/remote/index.js";
-import { type RestTransport, createTransport } from "../../../cluster/remote.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import { type RestTransport, createTransport } from "../../../client/remote/transport.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { nameOf } from "../contract.js";
 import { cut, type FakeAnswer, type FakeServer, FakeWatch, fakeServer, json, list, map, status, text } from "./fake.js";
 

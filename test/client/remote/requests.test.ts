@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { type ResourceClient, isAlreadyExists, isConflict, isNotFound } from "../../../client/index.js";
 import { createRemoteClient } from "../../../client/remote/index.js";
-import { type RestTransport, createTransport } from "../../../cluster/remote.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import { refusal } from "../../pipeline/world.js";
+import { type RestTransport, createTransport } from "../../../client/remote/transport.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { refusal } from "../../server/pipeline/world.js";
 import { cut, type FakeServer, fakeServer, json, list, map, status, text } from "./fake.js";
 
 const MAPS = { group: "", version: "v1", resource: "configmaps" };

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { wordsText } from "../../../scripts/facts/words.js";
-import { read } from "../../presubmit/files.js";
+import { read } from "../../repository/files.js";
 
 const PODS = { group: "", version: "v1", resource: "pods" };
 const pod = (name: string, command: string, labels = {}) => ({
@@ -67,5 +67,5 @@ describe("get, list, logs, exec and events", () => {
 });
 
 describe("types by kind", () => {
-  it("are generated from the registry: node scripts/words.mjs", () => expect(read("cluster/calls/words.ts")).toBe(wordsText()));
+  it("are generated from the registry: node scripts/words.mjs", () => expect(read("cluster/calls/kinds-by-name.ts")).toBe(wordsText()));
 });

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster, WaitError } from "../../../cluster/index.js";
 import { createWaitCheck, type WaitVerdict } from "../../../cluster/calls/conditions.js";
-import { KINDS } from "../../../kinds/registry.js";
+import { KINDS } from "../../../api/kinds/registry.js";
 
 const POD = { containers: [{ name: "web", image: "nginx:1.27" }] };
 const workload = (name: string, spec: object = {}) => ({

@@ -4,8 +4,8 @@ import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { read, ROOT } from "../../presubmit/files.js";
-import { marked } from "../../readme/markdown.js";
+import { read, ROOT } from "../../repository/files.js";
+import { marked } from "../../docs/commands/markdown.js";
 import { type Wired, wire } from "../../support/cluster.js";
 import { hasTool } from "../../support/tools.js";
 

@@ -1,7 +1,7 @@
 import { type ServiceError, status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { METHODS } from "../../../cluster/control/grpc/methods.js";
-import { projectFiles, read } from "../../presubmit/files.js";
+import { projectFiles, read } from "../../repository/files.js";
 import { until, type Wired, wire } from "../../support/cluster.js";
 import { Control } from "../../support/control.js";
 import { Api, type Doc } from "../../support/http.js";

@@ -4,7 +4,7 @@ import { request } from "node:https";
 import type { TLSSocket } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { type Certificates, generateCertificates } from "../../../server/auth/ca.js";
 
 const GROUP = "animals.example.com";

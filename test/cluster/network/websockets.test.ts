@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import type { PodProgram } from "../../../programs/own/types.js";
+import type { PodProgram } from "../../../containers/own/types.js";
 import { until } from "../../support/cluster.js";
 import { Api } from "../../support/http.js";
 import { issue } from "../../support/pki.js";

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Cluster, type ClusterOptions, startCluster, type ThreadCluster } from "../../../cluster/index.js";
-import { removeFolder, temporaryFolder } from "../../../cluster/temporary/index.js";
+import { removeFolder, temporaryFolder } from "../../../cluster/state/temporary/index.js";
 import { buildPackage } from "../../support/built.js";
 import { libraryTarget, must, remoteTarget, type Target } from "./target.js";
 

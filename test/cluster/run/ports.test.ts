@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createInformers } from "../../../client/index.js";
 import { watchClusterPorts } from "../../../cluster/run/ports.js";
-import { world } from "../../pipeline/world.js";
+import { world } from "../../server/pipeline/world.js";
 
 const service = (name: string, port: number) => ({ metadata: { name }, spec: { ports: [{ port }] } });
 

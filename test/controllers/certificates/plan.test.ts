@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { isOverdue, planApproval, planSigning } from "../../../controllers/certificates/plan.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import { CERTIFICATE, EC, NODE, pem, SERVING } from "../../kinds/certificates/samples.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { CERTIFICATE, EC, NODE, pem, SERVING } from "../../api/kinds/certificates/samples.js";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
 const ago = (hours: number): string => new Date(NOW - hours * 3600_000).toISOString();

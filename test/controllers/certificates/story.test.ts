@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { createCertificatesController } from "../../../controllers/certificates/index.js";
-import { CERTIFICATE, EC, NODE, pem } from "../../kinds/certificates/samples.js";
+import { CERTIFICATE, EC, NODE, pem } from "../../api/kinds/certificates/samples.js";
 import { type Live, live } from "../support/live.js";
 
 const CSR = "certificatesigningrequests";

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { cronJobController } from "../../../controllers/cronjob/index.js";
 import { decide, jobOf, findJobsOverLimit, UnschedulableError, untilNext } from "../../../controllers/cronjob/plan.js";
-import type { CronJob, Job } from "../../../controllers/runtime/api.js";
-import { timestamp } from "../../../controllers/runtime/time.js";
-import { parseSchedule } from "../../../kinds/batch/cronjob/schedule.js";
-import { loadLocation, UTC } from "../../../apimachinery/timezone.js";
+import type { CronJob, Job } from "../../../client/api.js";
+import { timestamp } from "../../../client/helpers/time.js";
+import { parseSchedule } from "../../../api/kinds/batch/cronjob/schedule.js";
+import { loadLocation, UTC } from "../../../api/machinery/time-zone.js";
 import { FakeCluster } from "../support/fake.js";
 import { cronJob, job } from "../support/objects.js";
 

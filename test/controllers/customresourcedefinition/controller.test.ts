@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { createClient, createInformers } from "../../../client/index.js";
 import { customResourceDefinitionController } from "../../../controllers/customresourcedefinition/index.js";
-import { createControllerContext, silentLog } from "../../../controllers/runtime/context.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import { type World, world } from "../../pipeline/world.js";
+import { createControllerContext, silentLog } from "../../../client/component/context.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { type World, world } from "../../server/pipeline/world.js";
 
 const GROUP = "toys.example.com";
 const crd = (plural: string, kind = "Ball", versions: object = { served: true }): Record<string, unknown> => ({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { explainTerminatingDefinition, explainUnservedDefinition } from "../../../controllers/customresourcedefinition/words.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import { inEnglish } from "../../../controllers/runtime/phrase.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { inEnglish } from "../../../client/component/phrase.js";
 
 const definition = (...conditions: object[]): KubeObject => ({
   metadata: { name: "cars.example.com" },

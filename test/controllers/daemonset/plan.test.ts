@@ -3,8 +3,8 @@ import { Failures } from "../../../controllers/daemonset/failures.js";
 import { daemonTolerations, isUpdated, podFor, shouldRun, targetNode } from "../../../controllers/daemonset/nodes.js";
 import { rollingUpdate, planDaemonSetUpkeep, type DaemonSetState } from "../../../controllers/daemonset/plan.js";
 import { calculateStatus } from "../../../controllers/daemonset/status.js";
-import type { DaemonSet, Node, Pod } from "../../../controllers/runtime/api.js";
-import { timestamp } from "../../../controllers/runtime/time.js";
+import type { DaemonSet, Node, Pod } from "../../../client/api.js";
+import { timestamp } from "../../../client/helpers/time.js";
 
 const NOW = Date.UTC(2026, 0, 2);
 const HASH = "new";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { daemonSetController } from "../../../controllers/daemonset/index.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { type Live, live } from "../support/live.js";
 
 const template = (image = "i:1", spec: object = {}) => ({ metadata: { labels: { app: "d" } }, spec: { containers: [{ name: "c", image }], ...spec } });

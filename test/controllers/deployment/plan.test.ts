@@ -3,8 +3,8 @@ import { DESIRED_REPLICAS, MAX_REPLICAS, newSetAnnotations, REVISION, REVISION_H
 import { maxSurge, maxUnavailable, newSetSize } from "../../../controllers/deployment/numbers.js";
 import { isScalingEvent, planCleanup, planNewSet, planOldSets, planRecreate, planScaling, type Scale, sortSets } from "../../../controllers/deployment/plan.js";
 import { calculateRolloutStatus, nextProgressCheck } from "../../../controllers/deployment/status.js";
-import type { Deployment, ReplicaSet } from "../../../controllers/runtime/api.js";
-import { timestamp } from "../../../controllers/runtime/time.js";
+import type { Deployment, ReplicaSet } from "../../../client/api.js";
+import { timestamp } from "../../../client/helpers/time.js";
 import { deployment, replicaSet } from "../support/objects.js";
 
 const NOW = Date.UTC(2024, 0, 1);

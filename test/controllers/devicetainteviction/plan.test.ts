@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { claimDeadline } from "../../../controllers/devicetainteviction/plan.js";
-import type { ResourceClaim } from "../../../controllers/runtime/resourceclaims.js";
-import type { DeviceTaint, DeviceToleration } from "../../../kinds/schema/api/resource.v1.js";
+import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
+import type { DeviceTaint, DeviceToleration } from "../../../api/kinds/schema/api/resource.v1.js";
 import { device, holds, slice } from "../scheduler/allocator/support.js";
 
 const AT = Date.parse("2026-01-01T00:00:00Z");

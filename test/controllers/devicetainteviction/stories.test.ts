@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { deviceTaintEvictionController } from "../../../controllers/devicetainteviction/index.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { device, DRIVER, slice } from "../scheduler/allocator/support.js";
 import { type Live, live } from "../support/live.js";
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { disruptionController } from "../../../controllers/disruption/index.js";
 import { asksControllers, disrupted, expectation, healthy, getDisruptionTimeout, statusOf } from "../../../controllers/disruption/plan.js";
-import { formatLabelSelectorAsGo } from "../../../controllers/runtime/selectortext.js";
-import type { Pod, PodDisruptionBudget } from "../../../controllers/runtime/api.js";
-import { timestamp } from "../../../controllers/runtime/time.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import { formatLabelSelectorAsGo } from "../../../controllers/runtime/format-selector.js";
+import type { Pod, PodDisruptionBudget } from "../../../client/api.js";
+import { timestamp } from "../../../client/helpers/time.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { FakeCluster } from "../support/fake.js";
 import { deployment, replicaSet } from "../support/objects.js";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { planEndpoints, subsetsFor, truncate } from "../../../controllers/endpoints/plan.js";
 import { repackSubsets } from "../../../controllers/runtime/endpoints/repack.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 
 const service = (spec: object = {}, labels?: Record<string, string>): KubeObject => ({
   metadata: { name: "s", namespace: "d", uid: "svc", ...(labels ? { labels } : {}) },

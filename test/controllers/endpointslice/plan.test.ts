@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { planMirror } from "../../../controllers/endpointslice/mirrorplan.js";
+import { planMirror } from "../../../controllers/endpointslice/mirror-plan.js";
 import { planSlices, podEndpoint, podPorts } from "../../../controllers/endpointslice/plan.js";
 import type { EndpointSlice } from "../../../controllers/endpointslice/slices.js";
 import { dumpSlicePort, dumpSubset, dumpSubsetPort, fnv128a } from "../../../controllers/runtime/endpoints/hash.js";
 import { TriggerTimeTracker } from "../../../controllers/runtime/endpoints/pods.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 
 const service = (spec: object = {}, meta: object = {}): KubeObject => ({
   metadata: { name: "s", namespace: "d", uid: "svc", creationTimestamp: "2025-01-01T00:00:00Z", ...meta },

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { endpointsController } from "../../../controllers/endpoints/index.js";
 import { endpointSliceController, endpointSliceMirroringController } from "../../../controllers/endpointslice/index.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { createKubelet, defaultNodes } from "../../../kubelet/index.js";
 import { World } from "../../kubelet/world.js";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { EndpointSlice } from "../../../controllers/endpointslice/slices.js";
 import { HintState, hintsByTopology, zoneShares } from "../../../controllers/endpointslice/topology.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 
 /** A slice told as its zones: `a` is ready, `A` is not, `ab` is in zone a with a hint for b, `-` has no zone. */
 const slice = (...endpoints: string[]): EndpointSlice => ({

@@ -3,7 +3,7 @@ import { createBalancerController } from "../../../controllers/external/index.js
 import { balancerAddresses, CLEANUP, concernsBalancer, isBalanced, neededStep } from "../../../controllers/external/plan.js";
 import type { ClusterEnvironment } from "../../../controllers/runtime/environment.js";
 import { createClient } from "../../../client/index.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { type Live, live } from "../support/live.js";
 
 const service = (spec: object = {}, metadata: object = {}): KubeObject => ({

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { decide, type OwnerState } from "../../../controllers/gc/plan.js";
-import type { KubeObject, OwnerReference } from "../../../kinds/object.js";
+import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
 
 const ref = (uid: string, more: Partial<OwnerReference> = {}): OwnerReference => ({ apiVersion: "v1", kind: "ConfigMap", name: uid, uid, ...more });
 const object = (uid: string, meta: object = {}): KubeObject => ({ metadata: { name: uid, uid, ...meta } });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createGarbageCollector } from "../../../controllers/gc/index.js";
-import type { ServedResource } from "../../../controllers/runtime/served.js";
-import type { KubeObject, OwnerReference } from "../../../kinds/object.js";
+import type { ServedResource } from "../../../controllers/runtime/served-resources.js";
+import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
 import { World } from "../../kubelet/world.js";
 
 const CM: ServedResource = { group: "", version: "v1", resource: "configmaps", kind: "ConfigMap", namespaced: true };

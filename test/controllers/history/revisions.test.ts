@@ -3,7 +3,7 @@ import { daemonSetController } from "../../../controllers/daemonset/index.js";
 import { deploymentController } from "../../../controllers/deployment/index.js";
 import { computeHash } from "../../../controllers/runtime/hash.js";
 import { statefulSetController } from "../../../controllers/statefulset/index.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { type Live, live } from "../support/live.js";
 
 /** What upstream's own code (getPatch, ComputeHash, HashControllerRevision) makes of two templates. */

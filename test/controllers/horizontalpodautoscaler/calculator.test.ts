@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type CalculatorInput, byAverage, byShare, byUtilization, byValue } from "../../../controllers/horizontalpodautoscaler/calculator.js";
 import { requestsOf, samplesOf } from "../../../controllers/horizontalpodautoscaler/samples.js";
-import type { Pod } from "../../../controllers/runtime/api.js";
+import type { Pod } from "../../../client/api.js";
 
 const NOW = Date.parse("2030-01-01T12:00:00Z");
 const ago = (seconds: number): string => new Date(NOW - seconds * 1000).toISOString();

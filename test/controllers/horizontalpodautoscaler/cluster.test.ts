@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, manualClock, startCluster } from "../../../cluster/index.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 
 const clock = manualClock(Date.UTC(2030, 0, 1));
 let cluster: Cluster;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { allow, beginHistory, type ScaleHistory, remember } from "../../../controllers/horizontalpodautoscaler/history.js";
-import type { HorizontalPodAutoscalerBehavior, HPAScalingRules } from "../../../kinds/schema/api/autoscaling.v2.js";
+import type { HorizontalPodAutoscalerBehavior, HPAScalingRules } from "../../../api/kinds/schema/api/autoscaling.v2.js";
 
 /** What the metrics want at which second, and what comes of it: replicas, and the reasons of AbleToScale and ScalingLimited. */
 type Step = readonly [second: number, desired: number, replicas: number, able: string, limit: string];

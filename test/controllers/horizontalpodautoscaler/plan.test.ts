@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { notServed } from "../../../controllers/horizontalpodautoscaler/adapted.js";
-import { formatLabelSelectorAsGo } from "../../../controllers/runtime/selectortext.js";
+import { formatLabelSelectorAsGo } from "../../../controllers/runtime/format-selector.js";
 import { metricProposal } from "../../../controllers/horizontalpodautoscaler/metrics.js";
 import { type Autoscaler, plan, planAfterRescale, planWithoutScale } from "../../../controllers/horizontalpodautoscaler/plan.js";
-import type { MetricSpec } from "../../../kinds/schema/api/autoscaling.v2.js";
+import type { MetricSpec } from "../../../api/kinds/schema/api/autoscaling.v2.js";
 
 const NOW = Date.parse("2024-05-01T10:00:00Z");
 const NOW_TEXT = "2024-05-01T10:00:00Z";

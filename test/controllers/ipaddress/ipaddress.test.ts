@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ipAddressRepairController } from "../../../controllers/ipaddress/index.js";
 import { type AddressFacts, planAddress, planService } from "../../../controllers/ipaddress/plan.js";
-import { addressObject } from "../../../kinds/networking/ipaddress/allocation.js";
-import type { KubeObject } from "../../../kinds/object.js";
-import { START } from "../../pipeline/world.js";
+import { addressObject } from "../../../api/kinds/networking/ipaddress/allocation.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { START } from "../../server/pipeline/world.js";
 import { type Live, live } from "../support/live.js";
 
 const service = (name: string, clusterIP: string, type = "ClusterIP"): KubeObject => ({

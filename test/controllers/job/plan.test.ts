@@ -6,8 +6,8 @@ import { COMPLETION_INDEX, FAILURE_COUNT, FINALIZER } from "../../../controllers
 import { judgeFailure, successOf } from "../../../controllers/job/policies.js";
 import { survey } from "../../../controllers/job/survey.js";
 import { count, track } from "../../../controllers/job/track.js";
-import type { Job, Pod } from "../../../controllers/runtime/api.js";
-import { timestamp } from "../../../controllers/runtime/time.js";
+import type { Job, Pod } from "../../../client/api.js";
+import { timestamp } from "../../../client/helpers/time.js";
 import { job } from "../support/objects.js";
 
 const NOW = Date.UTC(2024, 0, 2);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { jobController } from "../../../controllers/job/index.js";
 import { FINALIZER } from "../../../controllers/job/pods.js";
-import type { Job, Pod } from "../../../controllers/runtime/api.js";
-import { timestamp } from "../../../controllers/runtime/time.js";
+import type { Job, Pod } from "../../../client/api.js";
+import { timestamp } from "../../../client/helpers/time.js";
 import { createTtlAfterFinishedController } from "../../../controllers/ttlafterfinished/index.js";
 import { FakeCluster } from "../support/fake.js";
 import { job } from "../support/objects.js";

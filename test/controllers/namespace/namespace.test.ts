@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { createNamespaceController } from "../../../controllers/namespace/index.js";
 import { conditionsAfter, podEstimate } from "../../../controllers/namespace/plan.js";
-import type { ServedResource } from "../../../controllers/runtime/served.js";
+import type { ServedResource } from "../../../controllers/runtime/served-resources.js";
 import { createRootCAPublisher, serviceAccountController } from "../../../controllers/serviceaccount/index.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { createKubelet, defaultNodes } from "../../../kubelet/index.js";
 import { World } from "../../kubelet/world.js";
 

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { azureDiskLimit, ebsLimit, persistentDiskLimit } from "../../../controllers/node/attachlimits.js";
+import { azureDiskLimit, ebsLimit, persistentDiskLimit } from "../../../controllers/node/attach-limits.js";
 import { csiNodeOf } from "../../../controllers/node/csinodes.js";
 import { csiDriversFor } from "../../../controllers/volume/index.js";
-import type { Node } from "../../../controllers/runtime/api.js";
+import type { Node } from "../../../client/api.js";
 import type { ClusterEnvironment } from "../../../controllers/runtime/environment.js";
 
 describe("how many volumes a machine takes", () => {

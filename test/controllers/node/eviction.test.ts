@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { getTolerationTime } from "../../../controllers/node/evictionplan.js";
+import { getTolerationTime } from "../../../controllers/node/eviction-plan.js";
 import { taintEvictionController } from "../../../controllers/node/index.js";
 import type { Taint } from "../../../controllers/node/plan.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { World } from "../../kubelet/world.js";
-import type { Toleration } from "../../../kinds/schema/api/core.v1.js";
+import type { Toleration } from "../../../api/kinds/schema/api/core.v1.js";
 
 const NODES = { group: "", version: "v1", resource: "nodes" };
 const PODS = { group: "", version: "v1", resource: "pods" };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { GRACE_MS, type NodeHealth, isSilent, observe, STARTUP_GRACE_MS, silentConditions } from "../../../controllers/node/health.js";
 import { Zones, zoneOf, zoneState } from "../../../controllers/node/zones.js";
-import type { Node } from "../../../controllers/runtime/api.js";
+import type { Node } from "../../../client/api.js";
 
 const MADE = "2025-01-01T00:00:00Z";
 const T0 = Date.parse(MADE);

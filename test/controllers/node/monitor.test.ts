@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ResourceRef } from "../../../client/client.js";
 import { nodeLifecycleController, taintEvictionController } from "../../../controllers/node/index.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { createKubelet, defaultNodes } from "../../../kubelet/index.js";
 import { World } from "../../kubelet/world.js";
 

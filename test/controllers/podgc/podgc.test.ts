@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { podGCController } from "../../../controllers/podgc/index.js";
 import { type PodGCInput, planCollection } from "../../../controllers/podgc/plan.js";
-import type { Node, Pod } from "../../../controllers/runtime/api.js";
+import type { Node, Pod } from "../../../client/api.js";
 import { World } from "../../kubelet/world.js";
 
 const NODES = { group: "", version: "v1", resource: "nodes" };

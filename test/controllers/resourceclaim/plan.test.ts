@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { claimFrom, FINALIZER, isDone, planClaim, reservation } from "../../../controllers/resourceclaim/plan.js";
-import type { Pod } from "../../../controllers/runtime/api.js";
-import { podClaimNames, type ResourceClaim, type ResourceClaimTemplate, resolvePodClaim } from "../../../controllers/runtime/resourceclaims.js";
+import type { Pod } from "../../../client/api.js";
+import { podClaimNames, type ResourceClaim, type ResourceClaimTemplate, resolvePodClaim } from "../../../client/helpers/resource-claims.js";
 
 const pod = (more: object = {}, meta: object = {}): Pod =>
   ({ metadata: { name: "p", namespace: "n", uid: "u1", ...meta }, spec: { containers: [] }, ...more }) as unknown as Pod;

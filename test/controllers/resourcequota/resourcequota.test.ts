@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";
 import { isComplete, plan } from "../../../controllers/resourcequota/plan.js";
-import type { ResourceQuota } from "../../../controllers/runtime/api.js";
-import { KINDS } from "../../../kinds/registry.js";
+import type { ResourceQuota } from "../../../client/api.js";
+import { KINDS } from "../../../api/kinds/registry.js";
 import { type Live, live } from "../support/live.js";
 
 const controller = createResourceQuotaController({ list: () => KINDS.filter((k) => !k.storedAs) });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { addControllerIndex, claimObjects, orphans, ownedBy } from "../../../controllers/runtime/adoption.js";
-import { PODS, type Pod } from "../../../controllers/runtime/api.js";
+import { PODS, type Pod } from "../../../client/api.js";
 import { canonicalJson, fnv1, fnv1a } from "../../../controllers/runtime/hash.js";
-import { safeEncode } from "../../../controllers/runtime/names.js";
-import { podFromTemplate } from "../../../controllers/runtime/podtemplate.js";
-import { isPodAvailable, nextAvailabilityCheck } from "../../../controllers/runtime/podutil.js";
-import { labelSelectorAsSelector } from "../../../kinds/labels.js";
+import { safeEncode } from "../../../controllers/runtime/safe-encode.js";
+import { podFromTemplate } from "../../../client/helpers/pod-template.js";
+import { isPodAvailable, nextAvailabilityCheck } from "../../../client/helpers/pod-util.js";
+import { labelSelectorAsSelector } from "../../../api/kinds/labels.js";
 import { FakeCluster } from "../support/fake.js";
 
 const GVK = { apiVersion: "apps/v1", kind: "ReplicaSet" };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { deploymentController } from "../../../controllers/deployment/index.js";
-import { getTolerationTime } from "../../../controllers/node/evictionplan.js";
-import { compareInt64, milliseconds, parseInt64, successor } from "../../../apimachinery/int64.js";
+import { getTolerationTime } from "../../../controllers/node/eviction-plan.js";
+import { compareInt64, milliseconds, parseInt64, successor } from "../../../api/machinery/int64.js";
 import { until, wire } from "../../support/cluster.js";
 import { live } from "../support/live.js";
 

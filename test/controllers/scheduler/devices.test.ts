@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { resourceClaimController } from "../../../controllers/resourceclaim/index.js";
 import { FINALIZER } from "../../../controllers/resourceclaim/plan.js";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { type Live, live } from "../support/live.js";
 import { cel, DRIVER, slice } from "./allocator/support.js";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { SchedulerPlugin } from "../../../controllers/scheduler/filters.js";
 import { type HintResources, shouldRequeuePod } from "../../../controllers/scheduler/hints.js";
-import { podInfo } from "../../../controllers/scheduler/nodeinfo.js";
+import { podInfo } from "../../../controllers/scheduler/node-info.js";
 import type { Pod } from "../../../controllers/volume/api.js";
 import { claim, node, pod, storageClass, volume, withClaim } from "../volume/support.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { podInfo } from "../../../controllers/scheduler/nodeinfo.js";
+import { podInfo } from "../../../controllers/scheduler/node-info.js";
 import type { Pod } from "../../../controllers/volume/api.js";
 
 const container = { name: "a", resources: { requests: { cpu: "1" } } };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { ClusterInfo, type NodeInfo, podInfo } from "../../../controllers/scheduler/nodeinfo.js";
+import { ClusterInfo, type NodeInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
 import { balanceScore } from "../../../controllers/scheduler/scores.js";
-import { scoreSpread } from "../../../controllers/scheduler/spreadscore.js";
-import { selectorFromSet } from "../../../kinds/labels.js";
+import { scoreSpread } from "../../../controllers/scheduler/spread-score.js";
+import { selectorFromSet } from "../../../api/kinds/labels.js";
 import type { Node, Pod } from "../../../controllers/volume/api.js";
 import { node, pod } from "../volume/support.js";
 import { message } from "./support.js";

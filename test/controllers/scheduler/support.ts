@@ -1,14 +1,14 @@
 /** A cluster as the scheduler sees it, told in a few words, and what it decides about a pod there. */
-import type { PodDisruptionBudget, CSIDriver, VolumeAttachment } from "../../../controllers/runtime/api.js";
+import type { PodDisruptionBudget, CSIDriver, VolumeAttachment } from "../../../client/api.js";
 import { deviceFacts, gpuClass } from "./allocator/support.js";
-import type { ResourceClaim, ResourceSlice } from "../../../controllers/runtime/resourceclaims.js";
+import type { ResourceClaim, ResourceSlice } from "../../../client/helpers/resource-claims.js";
 import type { CSIStorageCapacity } from "../../../controllers/scheduler/capacity.js";
 import type { SchedulerFacts } from "../../../controllers/scheduler/filters.js";
 import type { CSINode } from "../../../controllers/scheduler/limits.js";
-import { ClusterInfo, podInfo } from "../../../controllers/scheduler/nodeinfo.js";
+import { ClusterInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
 import { Nominations } from "../../../controllers/scheduler/nominations.js";
 import { planPod } from "../../../controllers/scheduler/plan.js";
-import { selectorFromSet } from "../../../kinds/labels.js";
+import { selectorFromSet } from "../../../api/kinds/labels.js";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../../controllers/volume/api.js";
 import { claim, node, type pod } from "../volume/support.js";
 

@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createClient } from "../../../client/index.js";
 import { createDefaultServiceCIDRController, ensureDefaultServiceCIDR, serviceCIDRController } from "../../../controllers/servicecidr/index.js";
 import { FINALIZER, planServiceCIDR } from "../../../controllers/servicecidr/plan.js";
-import { findServiceCIDRsOf, overlapping } from "../../../kinds/networking/servicecidr/networks.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import { findServiceCIDRsOf, overlapping } from "../../../api/kinds/networking/servicecidr/networks.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { type Live, live } from "../support/live.js";
 
 const RANGE = "10.96.0.0/16";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../../controllers/runtime/api.js";
+import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../../client/api.js";
 import { newPod, type Revision } from "../../../controllers/statefulset/identity.js";
 import { type StatefulSetPlan, plan } from "../../../controllers/statefulset/plan.js";
 import { claimTemplate, statefulSet } from "../support/objects.js";

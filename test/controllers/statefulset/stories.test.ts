@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { StatefulSet } from "../../../controllers/runtime/api.js";
+import type { StatefulSet } from "../../../client/api.js";
 import { statefulSetController } from "../../../controllers/statefulset/index.js";
 import { ApiError, notFound } from "../../../server/errors.js";
 import { FakeCluster } from "../support/fake.js";

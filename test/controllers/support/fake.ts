@@ -13,12 +13,12 @@ import type {
   ResourceRef,
   WriteOptions,
 } from "../../../client/client.js";
-import { createActivity } from "../../../controllers/runtime/activity.js";
-import { type ManualClock, manualClock } from "../../../controllers/runtime/clock.js";
-import { createControllerContext, silentLog } from "../../../controllers/runtime/context.js";
-import { timestamp } from "../../../controllers/runtime/time.js";
-import type { ActivityTracker, Controller, ControllerContext } from "../../../controllers/runtime/types.js";
-import type { KubeObject, OwnerReference } from "../../../kinds/object.js";
+import { createActivity } from "../../../client/component/activity.js";
+import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
+import { createControllerContext, silentLog } from "../../../client/component/context.js";
+import { timestamp } from "../../../client/helpers/time.js";
+import type { ActivityTracker, Controller, ControllerContext } from "../../../client/component/types.js";
+import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
 import { ApiError, alreadyExists, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../../../server/errors.js";
 import { generateName } from "../../../server/pipeline/names.js";
 

@@ -1,8 +1,8 @@
 /** Controllers over the real pipeline: what a story writes passes admission, strategy and validation, as in a cluster. */
 import { createClient, createInformers } from "../../../client/index.js";
-import { createControllerContext, silentLog } from "../../../controllers/runtime/context.js";
-import type { Controller } from "../../../controllers/runtime/types.js";
-import { type World, world } from "../../pipeline/world.js";
+import { createControllerContext, silentLog } from "../../../client/component/context.js";
+import type { Controller } from "../../../client/component/types.js";
+import { type World, world } from "../../server/pipeline/world.js";
 
 export interface Live extends World {
   /** Until nothing is queued or running. */

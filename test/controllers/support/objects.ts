@@ -1,5 +1,5 @@
 /** Objects as the API would hold them, defaults in. */
-import type { CronJob, Deployment, Job, Pod, ReplicaSet, StatefulSet } from "../../../controllers/runtime/api.js";
+import type { CronJob, Deployment, Job, Pod, ReplicaSet, StatefulSet } from "../../../client/api.js";
 
 const podSpec = (image: string): Pod["spec"] => ({ containers: [{ name: "nginx", image }] });
 

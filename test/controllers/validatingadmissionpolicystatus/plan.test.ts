@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { planStatus } from "../../../controllers/validatingadmissionpolicystatus/plan.js";
-import { KindCatalogue } from "../../../kinds/catalogue.js";
+import { KindCatalogue } from "../../../api/kinds/catalogue.js";
 
 describe("the status of validating admission policies", () => {
   it.each([

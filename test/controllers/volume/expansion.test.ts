@@ -11,9 +11,9 @@ import { planResize, resizeBegun } from "../../../controllers/volume/expansion/p
 import { RETRY_MAX_MS, RETRY_START_MS } from "../../../controllers/volume/expansion/pauses.js";
 import { Resizer } from "../../../controllers/volume/expansion/resizer.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { createKubelet } from "../../../kubelet/index.js";
-import { nodeExpansion } from "../../../kubelet/volumemanager/expansion.js";
+import { nodeExpansion } from "../../../kubelet/volume-manager/expansion.js";
 import { type Live, live } from "../support/live.js";
 import { Cluster, claim, pod, volume, withClaim } from "./support.js";
 

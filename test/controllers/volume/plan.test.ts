@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { nodeSelectorMatches } from "../../../controllers/runtime/nodes.js";
+import { nodeSelectorMatches } from "../../../client/helpers/nodes.js";
 import { amount } from "../../../controllers/volume/amount.js";
 import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../../controllers/volume/api.js";
 import {

@@ -3,11 +3,11 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Client, Informer, InformerHandler, Informers, ResourceClient, ResourceRef } from "../../../client/client.js";
-import { createActivity } from "../../../controllers/runtime/activity.js";
-import { type ManualClock, manualClock } from "../../../controllers/runtime/clock.js";
-import { createControllerContext, silentLog } from "../../../controllers/runtime/context.js";
-import type { Controller, ControllerContext, RunningController } from "../../../controllers/runtime/types.js";
-import type { KubeObject } from "../../../kinds/object.js";
+import { createActivity } from "../../../client/component/activity.js";
+import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
+import { createControllerContext, silentLog } from "../../../client/component/context.js";
+import type { Controller, ControllerContext, RunningController } from "../../../client/component/types.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import { alreadyExists, notFound } from "../../../server/errors.js";
 
 const CLUSTER = new Set(["persistentvolumes", "nodes", "storageclasses", "namespaces", "csidrivers", "csinodes", "volumeattachments"]);

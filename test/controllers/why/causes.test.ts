@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster, KubeObject } from "../../../cluster/index.js";
 import { aboutRequest } from "../../../controllers/certificates/words.js";
 import { claim, pod, Stage, set, still, storageClass } from "./support.js";
-import { inEnglish } from "../../../controllers/runtime/phrase.js";
+import { inEnglish } from "../../../client/component/phrase.js";
 
 const mounted = (name: string, volume: object, spec: object = {}) =>
   pod(name, {

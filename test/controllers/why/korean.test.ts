@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { createJournal } from "../../../controllers/runtime/journal.js";
-import { manualClock } from "../../../controllers/runtime/clock.js";
-import { type Phrase, verbatim, say } from "../../../controllers/runtime/phrase.js";
+import { createJournal } from "../../../client/component/journal.js";
+import { manualClock } from "../../../client/clock/clock.js";
+import { type Phrase, verbatim, say } from "../../../client/component/phrase.js";
 import { explain } from "../../../controllers/why/explain.js";
 import { inKorean } from "../../../controllers/why/korean.js";
-import { KOREAN } from "../../../controllers/why/koreanphrases.js";
+import { KOREAN } from "../../../controllers/why/korean-phrases.js";
 import { paragraph } from "../../../controllers/why/sentence.js";
-import { projectFiles, read } from "../../presubmit/files.js";
+import { projectFiles, read } from "../../repository/files.js";
 
 /** The end of an expression in a template, which may have templates of its own. */
 function endOfValue(text: string, from: number): number {

@@ -4,9 +4,9 @@ import { Client, credentials, type ServiceError, status } from "@grpc/grpc-js";
 import * as other from "dns-packet";
 import { afterEach, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { file_dns } from "../../../grpc/generated/dns_pb.js";
-import { Health } from "../../../grpc/generated/grpc/health/v1/health_pb.js";
-import { REFLECTION_SERVICES } from "../../../grpc/reflection.js";
+import { file_dns } from "../../../api/grpc/generated/dns_pb.js";
+import { Health } from "../../../api/grpc/generated/grpc/health/v1/health_pb.js";
+import { REFLECTION_SERVICES } from "../../../api/grpc/reflection.js";
 
 const registry = createRegistry(file_dns, Health.file, ...REFLECTION_SERVICES.map(({ file }) => file));
 const messageType = (name: string): DescMessage => registry.getMessage(name)!;

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { createMetrics } from "../../../dns/metrics.js";
 import type { SetupContext } from "../../../dns/plugin.js";
 import { RCODE, TYPE } from "../../../dns/wire/records.js";
-import { parseRecord } from "../../../dns/wire/zonefile.js";
+import { parseRecord } from "../../../dns/wire/zone-file.js";
 import { addressRecord, answerOf, faultOf, nextOf, pluginOf, request, shown } from "../corefile/support.js";
 import { line } from "../support.js";
 

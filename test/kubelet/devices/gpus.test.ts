@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { NODES, type Node, type Pod } from "../../../controllers/runtime/api.js";
-import { DEVICE_CLASSES, RESOURCE_CLAIMS, RESOURCE_SLICES, type ResourceClaim } from "../../../controllers/runtime/resourceclaims.js";
+import { NODES, type Node, type Pod } from "../../../client/api.js";
+import { DEVICE_CLASSES, RESOURCE_CLAIMS, RESOURCE_SLICES, type ResourceClaim } from "../../../client/helpers/resource-claims.js";
 import { containerGPUs, withClaimedDevices } from "../../../kubelet/devices/claimed.js";
 import { runGPUDriver } from "../../../kubelet/devices/driver.js";
 import { gpuSlice, nodeGPUs } from "../../../kubelet/devices/gpus.js";
-import { onePod, statusOf } from "../onepod.js";
+import { onePod, statusOf } from "../one-pod.js";
 import { World } from "../world.js";
 
 const nodeWith = (gpus: string): Node => ({ metadata: { name: "n", uid: "u", annotations: { "simulate.mockube.dev/gpus": gpus } }, spec: {} });

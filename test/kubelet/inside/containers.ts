@@ -1,18 +1,18 @@
 /** A container runtime for tests: images have the programs that the test gives them, and files in memory. */
 import type { Writable } from "node:stream";
-import type { Clock } from "../../../controllers/runtime/types.js";
-import type { RunningContainer, ContainerConfig, Containers, ProgramActivity } from "../../../programs/container.js";
-import { SystemError } from "../../../programs/errors.js";
-import { executable, file, folder } from "../../../programs/files/layer.js";
-import { memoryVolume } from "../../../programs/files/memory.js";
-import { FileTree } from "../../../programs/files/tree.js";
-import { FileTreeView } from "../../../programs/files/view.js";
-import { type Descriptor, NULL, writing } from "../../../programs/kernel/descriptor.js";
-import { Kernel, type KernelOptions } from "../../../programs/kernel/kernel.js";
-import { sinkOf } from "../../../programs/kernel/nodestreams.js";
-import { ProgramTurns } from "../../../programs/kernel/turns.js";
-import { Wires } from "../../../programs/kernel/wires.js";
-import type { Program } from "../../../programs/program.js";
+import type { Clock } from "../../../client/component/types.js";
+import type { RunningContainer, ContainerConfig, Containers, ProgramActivity } from "../../../containers/container.js";
+import { SystemError } from "../../../containers/errors.js";
+import { executable, file, folder } from "../../../containers/files/layer.js";
+import { memoryVolume } from "../../../containers/files/memory.js";
+import { FileTree } from "../../../containers/files/tree.js";
+import { FileTreeView } from "../../../containers/files/view.js";
+import { type Descriptor, NULL, writing } from "../../../containers/kernel/descriptor.js";
+import { Kernel, type KernelOptions } from "../../../containers/kernel/kernel.js";
+import { sinkOf } from "../../../containers/kernel/node-streams.js";
+import { ProgramTurns } from "../../../containers/kernel/turns.js";
+import { Wires } from "../../../containers/kernel/wires.js";
+import type { Program } from "../../../containers/program.js";
 
 export interface FakeOptions {
   readonly clock: Clock;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../kinds/object.js";
-import type { Program } from "../../../programs/program.js";
-import { PODS, statusOf } from "../onepod.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type { Program } from "../../../containers/program.js";
+import { PODS, statusOf } from "../one-pod.js";
 import { PROGRAMS } from "./programs.js";
 import { type Inhabited, type InhabitedOptions, inhabited } from "./world.js";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { statusOf } from "../onepod.js";
+import { statusOf } from "../one-pod.js";
 import { PROGRAMS } from "./programs.js";
 import { type Inhabited, inhabited } from "./world.js";
 

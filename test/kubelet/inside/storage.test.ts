@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { findStorageExcess, isLimited } from "../../../kubelet/inside/storage.js";
 import type { InsideOptions, KubeletEnvironment } from "../../../kubelet/inside/types.js";
-import { newRuntime } from "../../../kubelet/runtimemanager/runtime.js";
-import type { Program } from "../../../programs/program.js";
-import { statusOf } from "../onepod.js";
+import { newRuntime } from "../../../kubelet/runtime-manager/runtime.js";
+import type { Program } from "../../../containers/program.js";
+import { statusOf } from "../one-pod.js";
 import { PROGRAMS } from "./programs.js";
 import { inhabited } from "./world.js";
 

@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { PodLogOptions } from "../../../kinds/schema/api/core.v1.js";
+import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
 import { createLogs, type ContainerLogs, type LogChunks } from "../../../kubelet/logs/index.js";
-import type { Sink } from "../../../programs/container.js";
+import type { Sink } from "../../../containers/container.js";
 
 const START = Date.parse("2026-01-02T03:04:05Z");
 const ATTEMPT = { uid: "u1", container: "web", restarts: 0 };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { NetworkPolicySpec } from "../../../kinds/schema/api/networking.v1.js";
+import type { NetworkPolicySpec } from "../../../api/kinds/schema/api/networking.v1.js";
 import { type ConnectionAttempt, type NetworkPolicy, type PolicyPeer, type PolicyProtocol, findBlockingPolicy } from "../../../kubelet/policies/plan.js";
 
 /** Two pods in each of two namespaces, on two nodes; `out` is somebody outside. */

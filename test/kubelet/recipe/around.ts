@@ -1,13 +1,13 @@
 /** A pod's surroundings that tests can change. */
-import type { Node, Pod } from "../../../controllers/runtime/api.js";
-import type { Container } from "../../../kinds/schema/api/core.v1.js";
+import type { Node, Pod } from "../../../client/api.js";
+import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
 import type { ConfigObject } from "../../../kubelet/config.js";
 import type { StoredService } from "../../../kubelet/endpoints.js";
 import { recipeOf } from "../../../kubelet/inside/recipe/index.js";
 import { takeStartSnapshot } from "../../../kubelet/inside/recipe/start.js";
 import type { Recipe, PodEnvironment } from "../../../kubelet/inside/types.js";
-import type { ContainerRuntime } from "../../../kubelet/runtimemanager/runtime.js";
-import type { Mount, VolumeFile } from "../../../programs/container.js";
+import type { ContainerRuntime } from "../../../kubelet/runtime-manager/runtime.js";
+import type { Mount, VolumeFile } from "../../../containers/container.js";
 
 export const POD: Pod = {
   metadata: { name: "web-0", namespace: "shop", uid: "uid-0", labels: { app: "web", tier: "a\nb" }, annotations: { note: "é" } },

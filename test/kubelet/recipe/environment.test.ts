@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Pod } from "../../../controllers/runtime/api.js";
-import type { ServicePort } from "../../../kinds/schema/api/core.v1.js";
+import type { Pod } from "../../../client/api.js";
+import type { ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
 import type { StoredService } from "../../../kubelet/endpoints.js";
 import { around, base64, podWith, start } from "./around.js";
 

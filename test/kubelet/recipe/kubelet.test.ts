@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../kinds/object.js";
-import { validateContainerStart } from "../../../kubelet/inside/recipe/fault.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { validateContainerStart } from "../../../kubelet/inside/recipe/validate.js";
 import { PROGRAMS } from "../inside/programs.js";
 import { inhabited } from "../inside/world.js";
-import { PODS } from "../onepod.js";
+import { PODS } from "../one-pod.js";
 import { around, podWith } from "./around.js";
 
 const ref = (resource: string) => ({ group: "", version: "v1", resource });

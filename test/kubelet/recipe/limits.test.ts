@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Node, Pod } from "../../../controllers/runtime/api.js";
+import type { Node, Pod } from "../../../client/api.js";
 import { limitsOf } from "../../../kubelet/inside/recipe/limits.js";
 import { around, podWith, start } from "./around.js";
 

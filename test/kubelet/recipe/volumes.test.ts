@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Pod } from "../../../controllers/runtime/api.js";
+import type { Pod } from "../../../client/api.js";
 import type { ConfigObject } from "../../../kubelet/config.js";
 import { validateMount } from "../../../kubelet/inside/recipe/mounts.js";
 import { around, base64, filesAt, mountAt, podWith, start } from "./around.js";

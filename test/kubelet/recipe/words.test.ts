@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { valueIn } from "../../../kubelet/inside/recipe/envfile.js";
+import { valueIn } from "../../../kubelet/inside/recipe/env-file.js";
 import { expand } from "../../../kubelet/inside/recipe/expand.js";
 
 describe("$(NAME) in commands and variables", () => {

@@ -1,12 +1,12 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, expect, it } from "vitest";
 import { createClient, createInformers, type Informers } from "../../../client/index.js";
-import { NODES, type Node } from "../../../controllers/runtime/api.js";
-import { silentLog } from "../../../controllers/runtime/context.js";
+import { NODES, type Node } from "../../../client/api.js";
+import { silentLog } from "../../../client/component/context.js";
 import { LEASES, type NodeLease } from "../../../kubelet/node/lease.js";
 import { STOPPED } from "../../../kubelet/node/status.js";
 import { type Sharing, shareByLeases } from "../../../kubelet/sharing/index.js";
-import { type World, world } from "../../pipeline/world.js";
+import { type World, world } from "../../server/pipeline/world.js";
 
 interface Member {
   readonly runs: Set<string>;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { PolicyRule } from "../../../kinds/schema/api/audit.v1.js";
+import type { PolicyRule } from "../../../api/kinds/schema/api/audit.v1.js";
 import { type AuditPolicy, createAuditSink, readPolicy } from "../../../server/audit/index.js";
 import type { AuditAttributes } from "../../../server/audit/policy.js";
 

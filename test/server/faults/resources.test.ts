@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { KindCatalogue } from "../../../kinds/catalogue.js";
+import { KindCatalogue } from "../../../api/kinds/catalogue.js";
 import { type RequestedResource, checkResource, checkSubresource, compileResourceMatcher } from "../../../server/faults/resources.js";
 
 const kinds = new KindCatalogue();

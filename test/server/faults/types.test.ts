@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { FaultSchema } from "../../../grpc/generated/mockube/v1/control_pb.js";
+import { FaultSchema } from "../../../api/grpc/generated/mockube/v1/control_pb.js";
 import { FAULT_OPTION_TYPES, withoutUnits } from "../../../server/faults/options.js";
 
 it("control.proto has a field for every option of a fault", () => {

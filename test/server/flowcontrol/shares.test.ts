@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { MANDATORY_LEVELS, SUGGESTED_LEVELS } from "../../../kinds/flowcontrol/bootstrap.js";
+import { MANDATORY_LEVELS, SUGGESTED_LEVELS } from "../../../api/kinds/flowcontrol/bootstrap.js";
 import { allocate, type SeatBounds, computeSeatBounds } from "../../../server/flowcontrol/shares.js";
 
 const { exempt, ...limited } = { ...MANDATORY_LEVELS, ...SUGGESTED_LEVELS };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../kinds/object.js";
-import { isKubeletReachable, computeNodeMetrics, computePodMetrics, type UsageSource } from "../../../server/resourcemetrics/measured.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { isKubeletReachable, computeNodeMetrics, computePodMetrics, type UsageSource } from "../../../server/resource-metrics/usage.js";
 
 const NOON = Date.parse("2030-01-01T12:00:00Z");
 const at = (seconds: number): string => new Date(NOON + seconds * 1000).toISOString();

@@ -1,8 +1,8 @@
-import { ServerMetrics } from "../../../server/counts/index.js";
+import { ServerMetrics } from "../../../server/metrics/index.js";
 import { deserializeError, serializeError, type WatchMessage, type ReplicaOrigin } from "../../../server/replica/messages.js";
 import { createOrigin, type OriginOptions } from "../../../server/replica/origin.js";
 import { createReplicaServer, type ReplicaServer } from "../../../server/replica/server.js";
-import type { World } from "../../pipeline/world.js";
+import type { World } from "../pipeline/world.js";
 
 type Name = keyof ReplicaOrigin;
 

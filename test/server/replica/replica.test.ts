@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { ADMIN } from "../../../server/auth/tokens.js";
 import type { ReplicaRequest } from "../../../server/replica/messages.js";
 import { SimulatedServiceError } from "../../../server/webhooks/errors.js";
-import { appOf, podSpec, type World, world } from "../../pipeline/world.js";
+import { appOf, podSpec, type World, world } from "../pipeline/world.js";
 import { replicaOf } from "./direct.js";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { KubeObject } from "../../../kinds/object.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
 import type { ObjectFinder } from "../../../server/auth/serviceaccounts/claims.js";
 import { type SigningKey, generateSigningKey, signingKey } from "../../../server/auth/serviceaccounts/keys.js";
 import { serviceAccountTokenAuthenticator } from "../../../server/auth/serviceaccounts/verify.js";

@@ -1,7 +1,7 @@
 /** Running pods for tests of the wire: each command is a few lines of code. */
 import { Duplex, PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import type { PodLogOptions } from "../../../kinds/schema/api/core.v1.js";
+import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
 import type { LogStream, StreamingRuntime, ContainerSession, TerminalSize, CommandStreams, ContainerReference } from "../../../server/streams/pods.js";
 
 interface Running extends CommandStreams {

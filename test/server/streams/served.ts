@@ -1,10 +1,10 @@
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll } from "vitest";
 import WebSocket from "ws";
-import { systemClock } from "../../../controllers/runtime/clock.js";
+import { systemClock } from "../../../client/clock/clock.js";
 import { type Authenticator, createAuthenticator } from "../../../server/auth/authenticator.js";
 import { ADMIN, ANONYMOUS } from "../../../server/auth/tokens.js";
-import { appOf, type World, world } from "../../pipeline/world.js";
+import { appOf, type World, world } from "../pipeline/world.js";
 import type { Doc } from "../../support/http.js";
 import { FakePods } from "./pods.js";
 

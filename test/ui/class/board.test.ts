@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { startBoard } from "../../../ui/class/board.js";
 import type { Board } from "../../../ui/class/state.js";
-import { PageRefusal, type PageApi } from "../../../ui/server.js";
+import { PageRefusal, type PageApi } from "../../../ui/api.js";
 import { openBrowser, readAloud } from "../browser.js";
 import { waitFor } from "../../support/wait-for.js";
 

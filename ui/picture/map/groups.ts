@@ -1,6 +1,6 @@
 /** Places the pods of a map, one below the other, in boxes for their workloads. Lengths are in rem. Pure. */
 import type { Scene } from "../../film/film.js";
-import { keyOf } from "../../film/glimpse.js";
+import { keyOf } from "../../film/summary.js";
 import type { ShownReason } from "../../film/told.js";
 import { type FaultPicture, faultOf } from "../faults.js";
 import type { PolicyPicture } from "../policies.js";

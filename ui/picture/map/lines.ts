@@ -1,5 +1,5 @@
 /** The lines of a map, from column to column. Pure. */
-import { keyOf } from "../../film/glimpse.js";
+import { keyOf } from "../../film/summary.js";
 import type { ScenePicture } from "../picture.js";
 import { GAP, type MapCard, TALL } from "./cards.js";
 import { type MapGroup, ROW } from "./groups.js";

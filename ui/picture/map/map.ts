@@ -1,5 +1,5 @@
 /** Lays out the map of a namespace: what leads to its pods, and what these use. Pure. */
-import { parseSummaryKey } from "../../film/glimpse.js";
+import { parseSummaryKey } from "../../film/summary.js";
 import type { ShownReason } from "../../film/told.js";
 import type { ScenePicture } from "../picture.js";
 import { leadsInside, type MapCard, type MapColumn, placeEntrances, TALL } from "./cards.js";

@@ -1,6 +1,6 @@
 /** The order of workloads in a map. It follows what Services and policies select, not which pods are there, so it stays while pods come and go. Pure. */
 import type { Scene } from "../../film/film.js";
-import type { LabelPairs, LabelPicker } from "../../film/glimpse.js";
+import type { LabelPairs, LabelPicker } from "../../film/summary.js";
 import type { ScenePicture } from "../picture.js";
 import { type PolicyPicture, peerNamespaces, picks } from "../policies.js";
 import type { WorkloadPicture } from "../workloads.js";

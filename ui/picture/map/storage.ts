@@ -1,5 +1,5 @@
 /** Places claims in the rows of their pods, and volumes in those of their claims. Pure. */
-import { keyOf } from "../../film/glimpse.js";
+import { keyOf } from "../../film/summary.js";
 import type { ScenePicture } from "../picture.js";
 import { GAP, type MapCard } from "./cards.js";
 import { type MapGroup, ROW } from "./groups.js";

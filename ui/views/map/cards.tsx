@@ -1,12 +1,12 @@
 /** The cards beside the pods of a map. */
-import { parseSummaryKey } from "../../film/glimpse.js";
+import { parseSummaryKey } from "../../film/summary.js";
 import type { MapCard, MapColumn } from "../../picture/map/cards.js";
 import type { ScenePicture } from "../../picture/picture.js";
 import type { Words } from "../../words/index.js";
 import { Choose } from "../choose.js";
 import { Icon } from "../icon.js";
 import { List } from "../list.js";
-import { ShortName, volumeFacts } from "../shortname.js";
+import { ShortName, volumeFacts } from "../short-name.js";
 import { textsOf } from "./texts.js";
 import { lengthOf } from "./units.js";
 

@@ -1,5 +1,5 @@
 /** What is broken or does not go on, above the maps. */
-import { parseSummaryKey } from "../../film/glimpse.js";
+import { parseSummaryKey } from "../../film/summary.js";
 import type { ShownReason } from "../../film/told.js";
 import { type FaultPicture, faultOf } from "../../picture/faults.js";
 import { type PodLook, SIGNS } from "../../picture/pods.js";

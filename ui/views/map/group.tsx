@@ -1,5 +1,5 @@
 /** The pods of a workload in a map. */
-import { parseSummaryKey } from "../../film/glimpse.js";
+import { parseSummaryKey } from "../../film/summary.js";
 import type { MapGroup, MapSection } from "../../picture/map/groups.js";
 import type { PolicyPicture } from "../../picture/policies.js";
 import { type PodLook, SIGNS } from "../../picture/pods.js";

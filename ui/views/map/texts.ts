@@ -1,5 +1,5 @@
 /** What stands on the cards of a map besides their names. */
-import { keyOf } from "../../film/glimpse.js";
+import { keyOf } from "../../film/summary.js";
 import type { MapColumn } from "../../picture/map/cards.js";
 import type { ScenePicture } from "../../picture/picture.js";
 import type { VolumeCondition } from "../../picture/volumes.js";

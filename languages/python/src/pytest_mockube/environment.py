@@ -1,4 +1,4 @@
-"""The variables by which programs find their cluster. ``cluster/environment.ts`` has the same."""
+"""The variables by which programs find their cluster. ``cluster/identity/environment.ts`` has the same."""
 
 from __future__ import annotations
 

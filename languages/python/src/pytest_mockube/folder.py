@@ -11,7 +11,7 @@ from pathlib import Path
 
 
 def make_folder() -> Path:
-    """Its name says whose it is, in the way of ``cluster/temporary/owner.ts``."""
+    """Its name says whose it is, in the way of ``cluster/state/temporary/owner.ts``."""
     try:
         where = os.readlink("/proc/self/ns/pid")
     except OSError:

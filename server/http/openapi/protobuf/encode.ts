@@ -1,4 +1,4 @@
-import { emitYaml } from "../../../codec/yamlout.js";
+import { emitYaml } from "../../../codec/yaml-out.js";
 import type { OpenApiDocument } from "../model.js";
 import { OpenApiWriter } from "./wire.js";
 

@@ -1,8 +1,8 @@
-import { pod as pods } from "../../../../kinds/core/pod/index.js";
-import { storagePrefix } from "../../../../kinds/kind.js";
-import type { KubeObject } from "../../../../kinds/object.js";
-import { findingsOf, reasonsOf } from "../../../../kinds/podsecurity/evaluate.js";
-import { nameOf, type Standard } from "../../../../kinds/podsecurity/standards.js";
+import { pod as pods } from "../../../../api/kinds/core/pod/index.js";
+import { storagePrefix } from "../../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
+import { findingsOf, reasonsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
+import { nameOf, type Standard } from "../../../../api/kinds/podsecurity/standards.js";
 import { decodeEntry } from "../../objects.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import type { PodSecurityRules } from "./rules.js";

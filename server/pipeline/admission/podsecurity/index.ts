@@ -1,5 +1,5 @@
 /** Sources: plugin/pkg/admission/security/podsecurity, pod-security-admission admission/admission.go. */
-import type { PodSecuritySettings } from "../../../../kinds/podsecurity/settings.js";
+import type { PodSecuritySettings } from "../../../../api/kinds/podsecurity/settings.js";
 import type { AdmissionPlugin } from "../types.js";
 import { validateNamespace } from "./namespaces.js";
 import { validatePod, validatePodController, getTemplateExtractor } from "./pods.js";

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../../../../kinds/object.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
 import {
   isEquivalent,
   isFullyPrivileged,
@@ -9,7 +9,7 @@ import {
   type ModeStandards,
   policyOf,
   type NamespacePolicy,
-} from "../../../../kinds/podsecurity/standards.js";
+} from "../../../../api/kinds/podsecurity/standards.js";
 import { invalid } from "../../../errors.js";
 import { invalidKind } from "../../objects.js";
 import type { DecisionServices, RequestContext } from "../../types.js";

@@ -1,13 +1,13 @@
-import type { Kind } from "../../../../kinds/kind.js";
-import type { KubeObject } from "../../../../kinds/object.js";
-import { detailsOf, findingsOf } from "../../../../kinds/podsecurity/evaluate.js";
-import { isFullyPrivileged, nameOf, policyOf, PREFIX, type Standard, type NamespacePolicy } from "../../../../kinds/podsecurity/standards.js";
-import type { Container, PodSpec, PodTemplateSpec } from "../../../../kinds/schema/api/core.v1.js";
+import type { Kind } from "../../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
+import { detailsOf, findingsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
+import { isFullyPrivileged, nameOf, policyOf, PREFIX, type Standard, type NamespacePolicy } from "../../../../api/kinds/podsecurity/standards.js";
+import type { Container, PodSpec, PodTemplateSpec } from "../../../../api/kinds/schema/api/core.v1.js";
 import { aggregate } from "../../../auth/authorizer.js";
 import { internalError } from "../../../errors.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import { NAMESPACES, lookupObject } from "../lookup.js";
-import { admissionForbidden } from "../refusal.js";
+import { admissionForbidden } from "../errors.js";
 import type { AdmissionAttributes } from "../types.js";
 import type { PodSecurityRules } from "./rules.js";
 

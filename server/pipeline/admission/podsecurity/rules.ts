@@ -1,5 +1,5 @@
-import { defaultPolicy, type PodSecuritySettings, validatePodSecuritySettings } from "../../../../kinds/podsecurity/settings.js";
-import type { ModeStandards } from "../../../../kinds/podsecurity/standards.js";
+import { defaultPolicy, type PodSecuritySettings, validatePodSecuritySettings } from "../../../../api/kinds/podsecurity/settings.js";
+import type { ModeStandards } from "../../../../api/kinds/podsecurity/standards.js";
 
 /** The cluster's settings in the form that the plugin needs. */
 export interface PodSecurityRules {

@@ -1,6 +1,6 @@
 /** Which requests policies and bindings are about. Source: apiserver pkg/admission/plugin/policy/{matching/matching.go,generic/plugin.go}. */
-import type { Kind } from "../../../../kinds/kind.js";
-import type { KubeObject } from "../../../../kinds/object.js";
+import type { Kind } from "../../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { DecisionServices } from "../../types.js";
 import { NAMESPACES, lookupObject } from "../lookup.js";
 import type { AdmissionAttributes } from "../types.js";

@@ -1,8 +1,8 @@
 /** What policies are evaluated with. Source: apiserver pkg/admission/plugin/policy/generic/policy_dispatcher.go CollectParams. */
-import type { Kind } from "../../../../kinds/kind.js";
-import { labelSelectorAsSelector } from "../../../../kinds/labels.js";
-import type { KubeObject } from "../../../../kinds/object.js";
-import type { ParamKind, ParamRef } from "../../../../kinds/schema/api/admissionregistration.v1.js";
+import type { Kind } from "../../../../api/kinds/kind.js";
+import { labelSelectorAsSelector } from "../../../../api/kinds/labels.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { ParamKind, ParamRef } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
 import type { DecisionServices } from "../../types.js";
 import { lookupObject, lookupObjects } from "../lookup.js";
 

@@ -1,13 +1,13 @@
 /** Applies the patch of a MutatingAdmissionPolicy to an object. Source: apiserver pkg/admission/plugin/policy/mutating: dispatcher.go dispatchOne, patch/. */
-import { MutationError, type PolicyPatch } from "../../../../kinds/admissionregistration/mutatingadmissionpolicy/mutator.js";
-import { apiVersionOf } from "../../../../kinds/kind.js";
-import type { KubeObject } from "../../../../kinds/object.js";
+import { MutationError, type PolicyPatch } from "../../../../api/kinds/admissionregistration/mutatingadmissionpolicy/mutator.js";
+import { apiVersionOf } from "../../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
 import { decodeLoosely, decodeValue } from "../../../codec/decode.js";
 import { DecodeError } from "../../../codec/errors.js";
 import { internalError } from "../../../errors.js";
 import { canonicalize } from "../../objects.js";
 import { mergeConfiguration, Unfit } from "../../patch/apply/index.js";
-import { applyOperations, JsonPatchError, JsonPatchTestError } from "../../patch/jsonpatch.js";
+import { applyOperations, JsonPatchError, JsonPatchTestError } from "../../patch/json-patch.js";
 import type { DecisionServices } from "../../types.js";
 import type { ObjectType } from "../types.js";
 import { checkType } from "../webhooks/patching.js";

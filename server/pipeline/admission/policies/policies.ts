@@ -1,9 +1,9 @@
 /** The admission policies of a cluster with their bindings. Source: apiserver pkg/admission/plugin/policy/generic/policy_source.go. */
-import { type Kind, storagePrefix } from "../../../../kinds/kind.js";
-import type { MatchResources, ParamKind, ParamRef } from "../../../../kinds/schema/api/admissionregistration.v1.js";
+import { type Kind, storagePrefix } from "../../../../api/kinds/kind.js";
+import type { MatchResources, ParamKind, ParamRef } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
 import type { KeyValue, Store } from "../../../../storage/store.js";
 import { decodeEntry } from "../../objects.js";
-import { cacheUntilChange } from "../followed.js";
+import { cacheUntilChange } from "../cache.js";
 import { WebhookSelectors } from "../webhooks/matching.js";
 
 /** The match constraints of a policy or a binding. */

@@ -7,22 +7,22 @@ import {
   reviewText,
   type AdmissionVerdict,
   verdictOf,
-} from "../../../../kinds/admissionregistration/review.js";
-import { quote } from "../../../../apimachinery/field.js";
-import { apiVersionOf, type Kind } from "../../../../kinds/kind.js";
-import type { KubeObject } from "../../../../kinds/object.js";
-import { knownReviewVersion, type ReviewVersion, validateReviewType } from "../../../../kinds/reviews.js";
-import { builtIn } from "../../../../kinds/schema/schema.js";
+} from "../../../../api/kinds/admissionregistration/review.js";
+import { quote } from "../../../../api/machinery/field.js";
+import { apiVersionOf, type Kind } from "../../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
+import { knownReviewVersion, type ReviewVersion, validateReviewType } from "../../../../api/kinds/reviews.js";
+import { builtIn } from "../../../../api/kinds/schema/schema.js";
 import { withSortedKeys } from "../../../codec/custom.js";
 import { decodeLoosely } from "../../../codec/decode.js";
 import { storedText } from "../../../codec/encode.js";
 import { DecodeError } from "../../../codec/errors.js";
 import { type ApiError, badRequest, internalError } from "../../../errors.js";
-import { parseWebhookResponse } from "../../../webhooks/answer.js";
-import { SimulatedServiceError, WebhookConfigError, type WebhookClient, WebhookError } from "../../../webhooks/post.js";
+import { parseWebhookResponse } from "../../../webhooks/response.js";
+import { SimulatedServiceError, WebhookConfigError, type WebhookClient, WebhookError } from "../../../webhooks/client.js";
 import type { ExternalCall, RequestContext } from "../../types.js";
 import type { ObjectType } from "../types.js";
-import type { WebhookAccessor } from "./hooks.js";
+import type { WebhookAccessor } from "./accessors.js";
 import type { WebhookRequest } from "./matching.js";
 
 /** What it takes to ask. */

@@ -3,7 +3,7 @@ import { resourceName } from "../../objects.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import { createMatchConditionScope, RequestValues } from "../scope.js";
 import type { VersionedAttributes } from "./call.js";
-import type { WebhookAccessor } from "./hooks.js";
+import type { WebhookAccessor } from "./accessors.js";
 import type { WebhookRequest } from "./matching.js";
 
 /** Whether the match conditions of a webhook allow the call. If an error prevents the decision, the failurePolicy decides. */

@@ -1,15 +1,15 @@
 /** Which webhooks and policies are about a request, and as what. Source: apiserver pkg/admission/plugin/webhook/generic/webhook.go ShouldCallHook. */
-import { isExempt, matchesRule, type AdmissionSubject } from "../../../../kinds/admissionregistration/matching.js";
-import { apiVersionOf, type Kind, storedKind } from "../../../../kinds/kind.js";
-import { labelSelectorAsSelector, type Selector, SelectorError } from "../../../../kinds/labels.js";
-import type { KubeObject } from "../../../../kinds/object.js";
-import type { MatchResources, NamedRuleWithOperations as Rule } from "../../../../kinds/schema/api/admissionregistration.v1.js";
+import { isExempt, matchesRule, type AdmissionSubject } from "../../../../api/kinds/admissionregistration/matching.js";
+import { apiVersionOf, type Kind, storedKind } from "../../../../api/kinds/kind.js";
+import { labelSelectorAsSelector, type Selector, SelectorError } from "../../../../api/kinds/labels.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { MatchResources, NamedRuleWithOperations as Rule } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
 import { ApiError, internalError, notFound } from "../../../errors.js";
 import { hasSubresource } from "../../strategy.js";
 import type { DecisionServices } from "../../types.js";
 import { NAMESPACES, lookupObject } from "../lookup.js";
 import type { AdmissionAttributes } from "../types.js";
-import type { WebhookAccessor } from "./hooks.js";
+import type { WebhookAccessor } from "./accessors.js";
 
 /** What a webhook or a policy selects by labels. Selectors are parsed when the first request needs them. */
 export class WebhookSelectors {

@@ -1,20 +1,20 @@
 /** Source: apiserver pkg/admission/plugin/webhook/mutating. */
-import { mutatingWebhookConfiguration } from "../../../../kinds/admissionregistration/mutatingwebhookconfiguration/index.js";
-import { goJson } from "../../../../apimachinery/gojson.js";
-import type { Kind } from "../../../../kinds/kind.js";
+import { mutatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/mutatingwebhookconfiguration/index.js";
+import { goJson } from "../../../../api/machinery/go-json.js";
+import type { Kind } from "../../../../api/kinds/kind.js";
 import type { Store } from "../../../../storage/store.js";
 import { PendingDecision } from "../../deciding.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
-import { ReinvocationState } from "../memory.js";
+import { ReinvocationState } from "../reinvocation.js";
 import type { AdmissionPlugin, ReinvocationContext } from "../types.js";
 import { type WebhookCaller, ask, checkDryRun, failedCallError, WebhookCallError, type WebhookOutcome, createAdmissionRequest, type VersionedAttributes } from "./call.js";
 import { matchesConditions } from "./conditions.js";
-import { type WebhookAccessor, createWebhookSource } from "./hooks.js";
+import { type WebhookAccessor, createWebhookSource } from "./accessors.js";
 import { type WebhookRequest, toNonExemptRequest, matchWebhook } from "./matching.js";
-import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./notes.js";
+import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./audit-annotations.js";
 import { applyWebhookPatch } from "./patching.js";
-import { webhookDeniedError } from "./refusal.js";
-import { VersionedAccessor, webhookObjectType } from "./shown.js";
+import { webhookDeniedError } from "./errors.js";
+import { VersionedAccessor, webhookObjectType } from "./versioned-attributes.js";
 
 const NAME = "MutatingAdmissionWebhook";
 const MUTATION = "mutation.webhook.admission.k8s.io/";

@@ -1,18 +1,18 @@
 /** Applies a webhook's patch to an object. Source: callAttrMutatingHook of apiserver pkg/admission/plugin/webhook/mutating/dispatcher.go. */
-import type { AdmissionVerdict } from "../../../../kinds/admissionregistration/review.js";
-import { quote } from "../../../../apimachinery/field.js";
-import { isObject, jsonKind } from "../../../../kinds/gofmt.js";
-import { goJson } from "../../../../apimachinery/gojson.js";
-import { apiVersionOf } from "../../../../kinds/kind.js";
-import type { KubeObject } from "../../../../kinds/object.js";
-import { schemaOfKind } from "../../../../kinds/schema/index.js";
+import type { AdmissionVerdict } from "../../../../api/kinds/admissionregistration/review.js";
+import { quote } from "../../../../api/machinery/field.js";
+import { isObject, jsonKind } from "../../../../api/kinds/go-fmt.js";
+import { goJson } from "../../../../api/machinery/go-json.js";
+import { apiVersionOf } from "../../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
+import { schemaOfKind } from "../../../../api/kinds/schema/index.js";
 import { withSortedKeys } from "../../../codec/custom.js";
 import { decodeLoosely } from "../../../codec/decode.js";
 import { DecodeError } from "../../../codec/errors.js";
 import { parsePatch } from "../../../codec/json.js";
 import { bareError, internalError } from "../../../errors.js";
 import { canonicalize, equalIgnoringEmpty } from "../../objects.js";
-import { applyOperations, JsonPatchError } from "../../patch/jsonpatch.js";
+import { applyOperations, JsonPatchError } from "../../patch/json-patch.js";
 import type { ObjectType } from "../types.js";
 import { WebhookCallError, type VersionedAttributes } from "./call.js";
 

@@ -1,16 +1,16 @@
 /** Source: apiserver pkg/admission/plugin/webhook/validating. */
-import { validatingWebhookConfiguration } from "../../../../kinds/admissionregistration/validatingwebhookconfiguration/index.js";
+import { validatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/validatingwebhookconfiguration/index.js";
 import type { Store } from "../../../../storage/store.js";
 import type { ApiError } from "../../../errors.js";
 import type { RequestContext } from "../../types.js";
 import type { AdmissionPlugin } from "../types.js";
 import { type WebhookCaller, ask, checkDryRun, failedCallError, type WebhookOutcome, createAdmissionRequest, type VersionedAttributes } from "./call.js";
 import { matchesConditions } from "./conditions.js";
-import { type WebhookAccessor, createWebhookSource } from "./hooks.js";
+import { type WebhookAccessor, createWebhookSource } from "./accessors.js";
 import { toNonExemptRequest, matchWebhook } from "./matching.js";
-import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./notes.js";
-import { webhookDeniedError } from "./refusal.js";
-import { toVersionedAttributes, webhookObjectType } from "./shown.js";
+import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./audit-annotations.js";
+import { webhookDeniedError } from "./errors.js";
+import { toVersionedAttributes, webhookObjectType } from "./versioned-attributes.js";
 
 const PREFIX = "validating.webhook.admission.k8s.io/";
 

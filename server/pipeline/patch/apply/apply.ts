@@ -1,18 +1,18 @@
 /** Server-side apply. Source: managedfields/internal structuredmerge.go, lastappliedmanager.go, lastappliedupdater.go, conflict.go. */
-import { quote } from "../../../../apimachinery/field.js";
-import type { KubeObject } from "../../../../kinds/object.js";
+import { quote } from "../../../../api/machinery/field.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
 import { stringify } from "../../../codec/encode.js";
 import { parseJson } from "../../../codec/json.js";
 import { sortedDeep } from "../../../codec/specials.js";
-import { isObject } from "../../../../kinds/gofmt.js";
-import { valueAt, withoutFields } from "../../../../kinds/releases/fields.js";
-import { NEWEST, type Release } from "../../../../kinds/releases/index.js";
-import { bareName } from "../../../../kinds/schema/index.js";
+import { isObject } from "../../../../api/kinds/go-fmt.js";
+import { valueAt, withoutFields } from "../../../../api/kinds/releases/fields.js";
+import { NEWEST, type Release } from "../../../../api/kinds/releases/index.js";
+import { bareName } from "../../../../api/kinds/schema/index.js";
 import { type ApiError, badRequest, bareError, customError } from "../../../errors.js";
 import { compare } from "./compare.js";
-import { difference, type FieldSet, has } from "./fieldset.js";
+import { difference, type FieldSet, has } from "./field-set.js";
 import { printPath } from "./fieldsv1.js";
-import { findTypeMismatches } from "./fit.js";
+import { findTypeMismatches } from "./type-check.js";
 import { decodeManaged, encodeManaged, managerIdentifier, type ManagedFields } from "./managed.js";
 import {
   createFieldFilter,
@@ -29,7 +29,7 @@ import {
   withManagedFields,
 } from "./managers.js";
 import { MergeError } from "./merge.js";
-import { getMergeType } from "./ofschema.js";
+import { getMergeType } from "./from-schema.js";
 import { type MergeType, withoutViews } from "./types.js";
 import { applyConfiguration, type Conflict, FieldConflictsError } from "./updater.js";
 import { goView } from "./values.js";

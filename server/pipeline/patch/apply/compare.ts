@@ -1,7 +1,7 @@
 /** The differences between two values of a type, as sets of paths. Source: structured-merge-diff typed/compare.go. */
-import { isObject } from "../../../../kinds/gofmt.js";
+import { isObject } from "../../../../api/kinds/go-fmt.js";
 import { getOwnValue } from "../../../codec/specials.js";
-import { EMPTY, type FieldSet, FieldSetBuilder, isEmpty } from "./fieldset.js";
+import { EMPTY, type FieldSet, FieldSetBuilder, isEmpty } from "./field-set.js";
 import { fieldElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeType } from "./types.js";
 import { type PatchDocument, type ValueForm, formOf, isOpen, itemElement, pick, sameValue } from "./values.js";

@@ -1,9 +1,9 @@
 /** Encodes and decodes field sets, and prints path elements for errors. Source: structured-merge-diff fieldpath/serialize.go, element.go. */
-import { quote } from "../../../../apimachinery/field.js";
+import { quote } from "../../../../api/machinery/field.js";
 import { parseJson } from "../../../codec/json.js";
 import { plainFields } from "../../../codec/specials.js";
-import { goPlain } from "../../../../kinds/gofmt.js";
-import { compareElements, EMPTY, type FieldSet, keyFields, sortElements } from "./fieldset.js";
+import { goPlain } from "../../../../api/kinds/go-fmt.js";
+import { compareElements, EMPTY, type FieldSet, keyFields, sortElements } from "./field-set.js";
 
 export type FieldsV1 = Record<string, unknown>;
 

@@ -1,7 +1,7 @@
 /** Converts between managedFields and the managers of an object with their field sets. Source: managedfields/internal/managedfields.go. */
-import { quote } from "../../../../apimachinery/field.js";
-import type { ManagedFieldsEntry } from "../../../../kinds/object.js";
-import { type FieldSet, unionOf } from "./fieldset.js";
+import { quote } from "../../../../api/machinery/field.js";
+import type { ManagedFieldsEntry } from "../../../../api/kinds/object.js";
+import { type FieldSet, unionOf } from "./field-set.js";
 import { decodeFields, encodeFields } from "./fieldsv1.js";
 
 export interface Manager {

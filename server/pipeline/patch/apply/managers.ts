@@ -2,17 +2,17 @@
  * Updates metadata.managedFields on creates, updates and patches. The rules have the order of upstream's chain of managers
  * (managedfields/internal/fieldmanager.go NewDefaultFieldManager), from the inside out.
  */
-import type { KubeObject, ManagedFieldsEntry } from "../../../../kinds/object.js";
-import type { KindSchema } from "../../../../kinds/schema/schema.js";
-import { sameJson } from "../../../../kinds/gofmt.js";
-import { cachedFieldSet, cachedUnion } from "./alike.js";
+import type { KubeObject, ManagedFieldsEntry } from "../../../../api/kinds/object.js";
+import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
+import { sameJson } from "../../../../api/kinds/go-fmt.js";
+import { cachedFieldSet, cachedUnion } from "./fieldset-cache.js";
 import { type Comparison, compare } from "./compare.js";
-import { difference, type FieldSet, isEmpty, type FieldSetPattern, setOfFields } from "./fieldset.js";
+import { difference, type FieldSet, isEmpty, type FieldSetPattern, setOfFields } from "./field-set.js";
 import { capUpdateManagers, decodeManaged, encodeManaged, managerIdentifier, type ManagedFields } from "./managed.js";
-import { findTypeMismatches } from "./fit.js";
+import { findTypeMismatches } from "./type-check.js";
 import { MergeError } from "./merge.js";
 import { reconcileFieldSet } from "./reconcile.js";
-import { getMergeType } from "./ofschema.js";
+import { getMergeType } from "./from-schema.js";
 import type { MergeType } from "./types.js";
 import { type FieldFilter, filterComparison, updateOwnershipAfterWrite } from "./updater.js";
 import { type VersionConverter, VersionConversionError, type VersionedObject, checkedConverter } from "./versions.js";

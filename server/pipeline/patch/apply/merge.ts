@@ -1,6 +1,6 @@
 /** Merging an applied configuration into an object. Source: structured-merge-diff typed/merge.go with its rule "keep the right side". */
-import { define } from "../../../../apimachinery/exact.js";
-import { isObject } from "../../../../kinds/gofmt.js";
+import { define } from "../../../../api/machinery/exact.js";
+import { isObject } from "../../../../api/kinds/go-fmt.js";
 import { getOwnValue } from "../../../codec/specials.js";
 import { fieldElement, printElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeType } from "./types.js";

@@ -1,5 +1,5 @@
 /** Names of field managers. Source: endpoints/handlers/create.go prefixFromUserAgent, apis/meta/v1/validation ValidateFieldManager. */
-import { type FieldError, invalid, isPrintable, tooLong } from "../../../../apimachinery/field.js";
+import { type FieldError, invalid, isPrintable, tooLong } from "../../../../api/machinery/field.js";
 
 /** The maximum length of a manager's name, in bytes. */
 export const FIELD_MANAGER_MAX_LENGTH = 128;

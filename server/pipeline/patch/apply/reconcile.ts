@@ -2,7 +2,7 @@
  * Adapts field sets from an older schema of a custom resource to the current one: parts that became atomic are owned as a whole. Source: structured-merge-diff
  * typed/reconcile_schema.go.
  */
-import { type FieldSet, FieldSetBuilder, isEmpty, recursiveDifference, union } from "./fieldset.js";
+import { type FieldSet, FieldSetBuilder, isEmpty, recursiveDifference, union } from "./field-set.js";
 import { DEDUCED, type MapType, type MergeType } from "./types.js";
 
 /** The set for the current type; the same set when nothing changes. */

@@ -1,6 +1,6 @@
 /** Converts managedFields between a resource and its Scale. Source: managedfields/scalehandler.go. */
-import type { ManagedFieldsEntry } from "../../../../kinds/object.js";
-import { difference, EMPTY, type FieldSet, has, isEmpty, setOfFields } from "./fieldset.js";
+import type { ManagedFieldsEntry } from "../../../../api/kinds/object.js";
+import { difference, EMPTY, type FieldSet, has, isEmpty, setOfFields } from "./field-set.js";
 import { decodeManaged, encodeManaged, type ManagedFields } from "./managed.js";
 
 const SCALE_VERSION = "autoscaling/v1";

@@ -2,8 +2,8 @@
  * The types of structured merge, compiled once from the schema facts: which lists are keyed, sets or atomic, which maps are atomic, and how Go fills and omits
  * the fields of its structs. Source: kube-openapi schemaconv over the served OpenAPI.
  */
-import { structFact } from "../../../../kinds/schema/index.js";
-import type { FieldFact, GoSpecial, TypeRef } from "../../../../kinds/schema/types.js";
+import { structFact } from "../../../../api/kinds/schema/index.js";
+import type { FieldFact, GoSpecial, TypeRef } from "../../../../api/kinds/schema/types.js";
 
 export type MergeScalar = "string" | "numeric" | "boolean" | "untyped";
 

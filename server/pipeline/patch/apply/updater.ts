@@ -1,7 +1,7 @@
 /**
  * Who owns what after a write: the core of updates and applies, without time, metadata rules or wire forms. Source: structured-merge-diff merge/update.go.
  */
-import { sameJson } from "../../../../kinds/gofmt.js";
+import { sameJson } from "../../../../api/kinds/go-fmt.js";
 import { type Comparison, compare, isSame } from "./compare.js";
 import {
   difference,
@@ -15,7 +15,7 @@ import {
   type FieldSetPattern,
   recursiveDifference,
   union,
-} from "./fieldset.js";
+} from "./field-set.js";
 import { managerIdentifier, type ManagedFields, type Manager } from "./managed.js";
 import { merge } from "./merge.js";
 import type { MergeType } from "./types.js";

@@ -1,8 +1,8 @@
 /** Helpers for walks over typed values: the form of a value, the names of list items, and equality. */
-import { quote } from "../../../../apimachinery/field.js";
-import { define, RawText } from "../../../../apimachinery/exact.js";
+import { quote } from "../../../../api/machinery/field.js";
+import { define, RawText } from "../../../../api/machinery/exact.js";
 import { getOwnValue } from "../../../codec/specials.js";
-import { isObject, sameJson } from "../../../../kinds/gofmt.js";
+import { isObject, sameJson } from "../../../../api/kinds/go-fmt.js";
 import { keyElement, valueElement } from "./fieldsv1.js";
 import type { StructField, ListType, MapType, MergeType } from "./types.js";
 

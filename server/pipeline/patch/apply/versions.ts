@@ -1,7 +1,7 @@
 /** Converts objects to the versions of other managers. Source: managedfields/internal/versionconverter.go, structured-merge-diff merge/update.go prune. */
-import type { KubeObject } from "../../../../kinds/object.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
 import { ApiError } from "../../../errors.js";
-import { difference, ensureNamedFields, type FieldSet, intersection, isEmpty, union } from "./fieldset.js";
+import { difference, ensureNamedFields, type FieldSet, intersection, isEmpty, union } from "./field-set.js";
 import type { ManagedFields, Manager } from "./managed.js";
 import type { MergeType } from "./types.js";
 import { formatTypeErrors, removeItems, toFieldSet, validate } from "./walks.js";

@@ -1,7 +1,7 @@
 /** Further walks over typed values: their field sets, their validation, and the removal of parts. */
-import { define } from "../../../../apimachinery/exact.js";
-import { goPlain, goSyntax, goTypeOf, isObject } from "../../../../kinds/gofmt.js";
-import { below, type FieldSet, FieldSetBuilder, isEmpty } from "./fieldset.js";
+import { define } from "../../../../api/machinery/exact.js";
+import { goPlain, goSyntax, goTypeOf, isObject } from "../../../../api/kinds/go-fmt.js";
+import { below, type FieldSet, FieldSetBuilder, isEmpty } from "./field-set.js";
 import { fieldElement, printElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeScalar, MergeType } from "./types.js";
 import { type PatchDocument, fieldType, itemElement, pick } from "./values.js";

@@ -2,9 +2,9 @@
 import { AllocatedDevices } from "../../../../controllers/scheduler/allocator/allocated.js";
 import { type AllocatorFacts, allocateDevices } from "../../../../controllers/scheduler/allocator/index.js";
 import { createSearchBudget } from "../../../../controllers/scheduler/allocator/search.js";
-import type { DeviceClass, ResourceClaim, ResourceSlice } from "../../../../controllers/runtime/resourceclaims.js";
-import { SelectorPrograms } from "../../../../kinds/resource/matching.js";
-import type { AllocationResult, Device, DeviceClaim, DeviceRequest, ExactDeviceRequest, ResourceSliceSpec } from "../../../../kinds/schema/api/resource.v1.js";
+import type { DeviceClass, ResourceClaim, ResourceSlice } from "../../../../client/helpers/resource-claims.js";
+import { SelectorPrograms } from "../../../../api/kinds/resource/matching.js";
+import type { AllocationResult, Device, DeviceClaim, DeviceRequest, ExactDeviceRequest, ResourceSliceSpec } from "../../../../api/kinds/schema/api/resource.v1.js";
 
 export const DRIVER = "gpu.example.com";
 export const cel = (expression: string) => ({ cel: { expression } });

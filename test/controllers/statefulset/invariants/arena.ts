@@ -1,13 +1,13 @@
 /** One StatefulSet over the real pipeline and store, its pods' kubelet and the garbage collector in the test's hands, and the rules asked after every step. */
 import { createClient, createInformers } from "../../../../client/index.js";
-import { createControllerContext, silentLog } from "../../../../controllers/runtime/context.js";
-import { createEventNameGenerator } from "../../../../controllers/runtime/eventnames.js";
-import { timestamp } from "../../../../controllers/runtime/time.js";
+import { createControllerContext, silentLog } from "../../../../client/component/context.js";
+import { createEventNameGenerator } from "../../../../client/events/names.js";
+import { timestamp } from "../../../../client/helpers/time.js";
 import { statefulSetController } from "../../../../controllers/statefulset/index.js";
-import { storagePrefix } from "../../../../kinds/kind.js";
-import type { KubeObject } from "../../../../kinds/object.js";
+import { storagePrefix } from "../../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
 import { decodeEntry } from "../../../../server/pipeline/objects.js";
-import { type World, type WorldOptions, world } from "../../../pipeline/world.js";
+import { type World, type WorldOptions, world } from "../../../server/pipeline/world.js";
 import { type Fault, type Write, watched } from "./faults.js";
 import { complete, isReady, judge, standing, type View } from "./rules.js";
 

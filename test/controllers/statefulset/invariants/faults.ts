@@ -1,7 +1,7 @@
 /** A client that can fail: as an API server that refuses, that does what it is asked and does not say so, or whose caller dies. */
 import type { Client, ResourceClient, ResourceRef } from "../../../../client/client.js";
-import { bindResource } from "../../../../client/detached.js";
-import type { KubeObject } from "../../../../kinds/object.js";
+import { bindResource } from "../../../../client/bind.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
 import { conflict, internalError, OPTIMISTIC_LOCK, timeout } from "../../../../server/errors.js";
 
 export const FAULTS = ["conflict", "timeout", "error", "restart before", "restart after"] as const;

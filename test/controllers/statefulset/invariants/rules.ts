@@ -1,5 +1,5 @@
 /** What must hold of a StatefulSet whenever one looks, and of each write at the moment it is made. Pure: what there is in, complaints out. */
-import type { KubeObject } from "../../../../kinds/object.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { Write } from "./faults.js";
 
 export const SET = "web";

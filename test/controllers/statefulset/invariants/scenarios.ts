@@ -1,5 +1,5 @@
 /** What users do to a set, one thing at a time; between two of them all comes to rest. */
-import type { World } from "../../../pipeline/world.js";
+import type { World } from "../../../server/pipeline/world.js";
 import { type Arena, BROKEN } from "./arena.js";
 
 export interface Setting {

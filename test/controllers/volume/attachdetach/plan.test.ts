@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { translateToCsi } from "../../../../controllers/runtime/attachables.js";
+import { translateToCsi } from "../../../../client/helpers/attachable-volumes.js";
 import { attacherFinalizer } from "../../../../controllers/volume/attachdetach/attacher.js";
 import {
   type AttachFacts,

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../../cluster/index.js";
-import { CLAIMS, STATEFUL_SETS } from "../../../../controllers/runtime/api.js";
+import { CLAIMS, STATEFUL_SETS } from "../../../../client/api.js";
 
 const claimSpec = { accessModes: ["ReadWriteOnce"], storageClassName: "standard-rwo", resources: { requests: { storage: "2Gi" } } };
 const labels = { app: "db" };

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, type ClusterOptions, type KubeObject, startCluster } from "../../../../cluster/index.js";
-import { CLAIMS, EVENTS, VOLUMES } from "../../../../controllers/runtime/api.js";
+import { CLAIMS, EVENTS, VOLUMES } from "../../../../client/api.js";
 import { SNAPSHOT_CLASSES, SNAPSHOT_CONTENTS, SNAPSHOTS } from "../../../../controllers/volume/snapshots/api.js";
 import { snapshotDefinitions } from "../../../../controllers/volume/snapshots/definitions.js";
 

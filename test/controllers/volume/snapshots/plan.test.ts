@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../../controllers/volume/api.js";
 import { modelOf } from "../../../../controllers/volume/driver/models.js";
 import type { VolumeSnapshot, VolumeSnapshotClass, VolumeSnapshotContent } from "../../../../controllers/volume/snapshots/api.js";
-import { planContentStep } from "../../../../controllers/volume/snapshots/contentplan.js";
+import { planContentStep } from "../../../../controllers/volume/snapshots/content-plan.js";
 import { planSnapshot, type SnapshotFacts } from "../../../../controllers/volume/snapshots/plan.js";
 
 const DRIVER = "ebs.csi.aws.com";

@@ -1,0 +1,113 @@
+/** Conversions between types. Source: cel-go common/types: ConvertToType of each type; Go's strconv. */
+import { parseInt64 } from "../../machinery/int64.js";
+import { durationText, goNumber } from "./text.js";
+import { parseDuration, parseTimestamp, timestampOf, timestampText } from "./time.js";
+import { Double, CelDuration, fail, intOf, type CelLibrary, SpecialValue, Timestamp, typeName, Uint, type CelValue } from "./values.js";
+
+const SECOND = 1_000_000_000n;
+
+const impossible = (value: CelValue, to: string): never => fail(`type conversion error from '${typeName(value)}' to '${to}'`);
+
+/** Seconds since 1970, rounded down. */
+const unix = ({ ns }: Timestamp): bigint => (ns - (((ns % SECOND) + SECOND) % SECOND)) / SECOND;
+
+function toInt(value: CelValue): CelValue {
+  if (typeof value === "number" || typeof value === "bigint") return value;
+  if (typeof value === "string") return parseInt64(value) ?? impossible(value, "int");
+  if (value instanceof Uint) return intOf(value.value);
+  // The limits themselves are refused: as doubles they also stand for neighbouring integers.
+  if (value instanceof Double) return Math.abs(value.value) < 2 ** 63 ? intOf(BigInt(Math.trunc(value.value))) : fail("integer overflow");
+  if (value instanceof Timestamp) return intOf(unix(value));
+  return value instanceof CelDuration ? intOf(value.ns) : impossible(value, "int");
+}
+
+function toUint(value: CelValue): CelValue {
+  const checked = (n: bigint): Uint => (n < 0n || n >= 2n ** 64n ? fail("unsigned integer overflow") : new Uint(n));
+  if (value instanceof Uint) return value;
+  if (typeof value === "number" || typeof value === "bigint") return checked(BigInt(value));
+  if (value instanceof Double)
+    return Number.isFinite(value.value) && value.value >= 0 ? checked(BigInt(Math.trunc(value.value))) : fail("unsigned integer overflow");
+  if (typeof value !== "string" || !/^\d{1,400}$/.test(value) || BigInt(value) >= 2n ** 64n) return impossible(value, "uint");
+  return new Uint(BigInt(value));
+}
+
+/** A string as strconv.ParseFloat reads it; undefined for invalid and too large numbers. */
+function parseFloat64(text: string): number | undefined {
+  const special = /^([+-]?)(?:(inf(?:inity)?)|nan)$/i.exec(text);
+  if (special) return special[2] ? (special[1] === "-" ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY) : special[1] ? undefined : Number.NaN;
+  // An underscore may stand only between two digits, or after 0x.
+  if (/_(?![0-9a-f])|(?<![0-9a-fx])_/i.test(text)) return undefined;
+  const plain = text.replaceAll("_", "");
+  const hex = /^([+-]?)0x([0-9a-f]*)(?:\.([0-9a-f]*))?p([+-]?\d+)$/i.exec(plain);
+  let value: number;
+  if (hex) {
+    const [, sign, whole = "", fraction = "", power] = hex;
+    if (whole + fraction === "") return undefined;
+    value = Number(`0x${whole}${fraction}`) * 2 ** (Number(power) - 4 * fraction.length) * (sign === "-" ? -1 : 1);
+  } else {
+    if (!/^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i.test(plain)) return undefined;
+    value = Number(plain);
+  }
+  return Number.isFinite(value) ? value : undefined;
+}
+
+function toDouble(value: CelValue): CelValue {
+  if (value instanceof Double) return value;
+  if (value instanceof Uint) return new Double(Number(value.value));
+  if (typeof value === "number" || typeof value === "bigint") return new Double(Number(value));
+  const number = typeof value === "string" ? parseFloat64(value) : undefined;
+  return number === undefined ? impossible(value, "double") : new Double(number);
+}
+
+const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
+function utf8(bytes: Uint8Array): string {
+  try {
+    return UTF8.decode(bytes);
+  } catch {
+    return fail("invalid UTF-8 in bytes, cannot convert to string");
+  }
+}
+
+/** Types of libraries have a `toString` for this. */
+function toText(value: CelValue): CelValue {
+  if (typeof value !== "object" || value === null) return String(value);
+  if (value instanceof Double) return goNumber(value.value);
+  if (value instanceof Uint) return String(value.value);
+  if (value instanceof Timestamp) return timestampText(value);
+  if (value instanceof CelDuration) return durationText(value);
+  if (value instanceof Uint8Array) return utf8(value);
+  return value instanceof SpecialValue ? String(value) : impossible(value, "string");
+}
+
+const BOOLS: Readonly<Record<string, boolean>> = {
+  ...Object.fromEntries(["1", "t", "T", "TRUE", "true", "True"].map((text) => [text, true])),
+  ...Object.fromEntries(["0", "f", "F", "FALSE", "false", "False"].map((text) => [text, false])),
+};
+
+const toBool = (value: CelValue): CelValue =>
+  typeof value === "string" ? (Object.hasOwn(BOOLS, value) ? (BOOLS[value] as boolean) : impossible(value, "bool")) : value;
+
+function toTimestamp(value: CelValue): CelValue {
+  if (typeof value === "number" || typeof value === "bigint") return timestampOf(BigInt(value) * SECOND);
+  if (typeof value !== "string") return value;
+  const time = parseTimestamp(value);
+  return time ? timestampOf(time.ns, time.offset) : impossible(value, "google.protobuf.Timestamp");
+}
+
+function toDuration(value: CelValue): CelValue {
+  if (value instanceof CelDuration) return value;
+  const ns = typeof value === "string" ? parseDuration(value) : undefined;
+  return ns === undefined ? impossible(value, "google.protobuf.Duration") : new CelDuration(ns);
+}
+
+export const CONVERSIONS: CelLibrary = {
+  bool: toBool,
+  bytes: (value: CelValue) => (typeof value === "string" ? Buffer.from(value) : value),
+  double: toDouble,
+  duration: toDuration,
+  int: toInt,
+  string: toText,
+  timestamp: toTimestamp,
+  uint: toUint,
+};

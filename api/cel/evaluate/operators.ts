@@ -1,0 +1,119 @@
+/** Operators with one or two operands. Source: cel-go common/types: Add, Subtract … of each type, overflow.go. */
+import type { Int64 } from "../../machinery/int64.js";
+import { compare, equals } from "./equality.js";
+import { ListOf } from "./lists.js";
+import { isMap, mapHas } from "./maps.js";
+import { durationOf, timestampOf } from "./time.js";
+import { Double, CelDuration, fail, intOf, Timestamp, Uint, type CelValue } from "./values.js";
+
+type BinaryOperator = (a: CelValue, b: CelValue) => CelValue;
+
+const UINT_MAX = 2n ** 64n - 1n;
+const uintOf = (value: bigint): Uint => (value < 0n || value > UINT_MAX ? fail("unsigned integer overflow") : new Uint(value));
+
+const isInt = (value: CelValue): value is Int64 => typeof value === "number" || typeof value === "bigint";
+
+/** The result of an operator for two numbers of the same type. */
+interface Arithmetic {
+  readonly whole: (a: bigint, b: bigint) => bigint;
+  readonly fraction?: (a: number, b: number) => number;
+}
+
+const divisible = (b: bigint, what: string): bigint => (b === 0n ? fail(`${what} by zero`) : b);
+
+const ARITHMETIC: Readonly<Record<string, Arithmetic>> = {
+  "_+_": { whole: (a, b) => a + b, fraction: (a, b) => a + b },
+  "_-_": { whole: (a, b) => a - b, fraction: (a, b) => a - b },
+  "_*_": { whole: (a, b) => a * b, fraction: (a, b) => a * b },
+  "_/_": { whole: (a, b) => a / divisible(b, "division"), fraction: (a, b) => a / b },
+  "_%_": { whole: (a, b) => a % divisible(b, "modulus") },
+};
+
+/** Whether the error for a wrong left operand leaves out the operator's name: types with methods, and types that can be added. Source: traits of each type. */
+const isPlainRefusal = (name: string, a: CelValue): boolean =>
+  typeof a === "string" || a instanceof Timestamp || a instanceof CelDuration || (name === "_+_" && (Array.isArray(a) || a instanceof Uint8Array));
+
+function arithmetic(name: string): BinaryOperator {
+  const { whole, fraction } = ARITHMETIC[name] as Arithmetic;
+  return (a, b) => {
+    if (isInt(a)) return isInt(b) ? intOf(whole(BigInt(a), BigInt(b))) : fail("no such overload");
+    if (a instanceof Uint) return b instanceof Uint ? uintOf(whole(a.value, b.value)) : fail("no such overload");
+    if (a instanceof Double && fraction) return b instanceof Double ? new Double(fraction(a.value, b.value)) : fail("no such overload");
+    return fail(isPlainRefusal(name, a) ? "no such overload" : `no such overload: ${name}`);
+  };
+}
+
+const addNumbers = arithmetic("_+_");
+
+function add(a: CelValue, b: CelValue): CelValue {
+  if (typeof a === "string" && typeof b === "string") return a + b;
+  if (Array.isArray(a) && Array.isArray(b)) return a instanceof ListOf ? a.plus(b) : a.concat(b);
+  if (a instanceof Uint8Array && b instanceof Uint8Array) return Buffer.concat([a, b]);
+  if (a instanceof CelDuration && b instanceof CelDuration) return durationOf(a.ns + b.ns);
+  if (a instanceof Timestamp && b instanceof CelDuration) return timestampOf(a.ns + b.ns, a.offset);
+  if (a instanceof CelDuration && b instanceof Timestamp) return timestampOf(a.ns + b.ns, b.offset);
+  return addNumbers(a, b);
+}
+
+const subtractNumbers = arithmetic("_-_");
+
+function subtract(a: CelValue, b: CelValue): CelValue {
+  if (a instanceof CelDuration && b instanceof CelDuration) return durationOf(a.ns - b.ns);
+  if (a instanceof Timestamp && b instanceof CelDuration) return timestampOf(a.ns - b.ns, a.offset);
+  if (a instanceof Timestamp && b instanceof Timestamp) return durationOf(a.ns - b.ns);
+  return subtractNumbers(a, b);
+}
+
+/** Whether a list contains an element, or a map a key. */
+function isIn(a: CelValue, b: CelValue): boolean {
+  if (Array.isArray(b)) return typeof a === "string" ? b.includes(a) : b.some((each) => equals(a, each));
+  return isMap(b) ? mapHas(b, a) : fail("no such overload");
+}
+
+/** Whether a value has an order; for others the error contains the operator's name. */
+const isOrdered = (a: CelValue): boolean =>
+  typeof a === "object" ? a instanceof Double || a instanceof Uint || a instanceof Timestamp || a instanceof CelDuration || a instanceof Uint8Array : true;
+
+const ordered =
+  (name: string, fits: (order: number) => boolean): BinaryOperator =>
+  (a, b) =>
+    isOrdered(a) ? fits(compare(a, b)) : fail(`no such overload: ${name}`);
+
+export const BINARY: Readonly<Record<string, BinaryOperator>> = {
+  "_+_": add,
+  "_-_": subtract,
+  "_*_": arithmetic("_*_"),
+  "_/_": arithmetic("_/_"),
+  "_%_": arithmetic("_%_"),
+  "_==_": equals,
+  "_!=_": (a, b) => !equals(a, b),
+  "_<_": ordered("_<_", (order) => order < 0),
+  "_<=_": ordered("_<=_", (order) => order <= 0),
+  "_>_": ordered("_>_", (order) => order > 0),
+  "_>=_": ordered("_>=_", (order) => order >= 0),
+  "@in": isIn,
+};
+
+export const UNARY: Readonly<Record<string, (a: CelValue) => CelValue>> = {
+  "!_": (a) => (typeof a === "boolean" ? !a : fail("no such overload")),
+  "-_": (a) => {
+    if (isInt(a)) return a === 0 ? 0 : intOf(-BigInt(a));
+    if (a instanceof Double) return new Double(-a.value);
+    if (a instanceof CelDuration) return durationOf(-a.ns);
+    return fail("no such overload");
+  },
+};
+
+/** The fast path for two ordinary numbers. Undefined when the result needs the full operator. */
+export const FAST: Readonly<Record<string, (a: number, b: number) => CelValue | undefined>> = {
+  "_+_": (a, b) => safe(a + b),
+  "_-_": (a, b) => safe(a - b),
+  "_*_": (a, b) => safe(a * b),
+  "_<_": (a, b) => a < b,
+  "_<=_": (a, b) => a <= b,
+  "_>_": (a, b) => a > b,
+  "_>=_": (a, b) => a >= b,
+};
+
+/** Removes the sign of a negative zero. */
+const safe = (value: number): number | undefined => (Number.isSafeInteger(value) ? value + 0 : undefined);

@@ -1,0 +1,121 @@
+/** Timestamps and durations. Source: Go's time package; cel-go common/types/timestamp.go, duration.go, overflow.go. */
+import { loadLocation, ZoneError } from "../../machinery/time-zone.js";
+import { CelDuration, fail, Timestamp } from "./values.js";
+
+const SECOND = 1_000_000_000n;
+const INT_MAX = 2n ** 63n - 1n;
+const FIRST = -62_135_596_800n * SECOND;
+const LAST = 253_402_300_800n * SECOND;
+
+/** Throws when the duration does not fit in an int64 of nanoseconds. */
+export const durationOf = (ns: bigint): CelDuration => (ns > INT_MAX || ns < -INT_MAX - 1n ? fail("integer overflow") : new CelDuration(ns));
+
+/** Throws when the timestamp is not within the years 1 to 9999. */
+export const timestampOf = (ns: bigint, offset = 0): Timestamp => (ns < FIRST || ns >= LAST ? fail("timestamp overflow") : new Timestamp(ns, offset));
+
+const TIMESTAMP = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,](\d+))?(?:Z|([+-])(\d\d):(\d\d))$/;
+
+const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
+
+/** Nanoseconds since 1970, and the offset in seconds; undefined when Go would not accept the text as RFC 3339. */
+export function parseTimestamp(text: string): { readonly ns: bigint; readonly offset: number } | undefined {
+  const m = TIMESTAMP.exec(text);
+  if (!m) return undefined;
+  const [year, month, day, hour, minute, second] = m.slice(1, 7).map(Number) as [number, number, number, number, number, number];
+  const [offsetHour, offsetMinute] = [Number(m[9] ?? 0), Number(m[10] ?? 0)];
+  if (month < 1 || month > 12 || day < 1 || day > daysIn(year, month) || hour > 23 || minute > 59 || second > 59) return undefined;
+  if (offsetHour > 24 || offsetMinute > 59) return undefined;
+  const offset = (offsetHour * 3600 + offsetMinute * 60) * (m[8] === "-" ? -1 : 1);
+  // Date.UTC reads the years 0 to 99 as 1900 to 1999.
+  const millis = new Date(0).setUTCFullYear(year, month - 1, day) + ((hour * 60 + minute) * 60 + second - offset) * 1000;
+  return { ns: BigInt(millis) * 1_000_000n + BigInt((m[7] ?? "").slice(0, 9).padEnd(9, "0")), offset };
+}
+
+/** Source: time.RFC3339Nano. */
+export function timestampText({ ns, offset }: Timestamp): string {
+  const { millis, nanos } = split(ns);
+  const fraction = nanos === 0 ? "" : `.${String(nanos).padStart(9, "0").replace(/0+$/, "")}`;
+  const two = (n: number): string => String(Math.trunc(n)).padStart(2, "0");
+  const zone = offset === 0 ? "Z" : `${offset < 0 ? "-" : "+"}${two(Math.abs(offset) / 3600)}:${two((Math.abs(offset) / 60) % 60)}`;
+  return `${new Date(millis + offset * 1000).toISOString().slice(0, 19)}${fraction}${zone}`;
+}
+
+/** The whole second in milliseconds, and the nanoseconds after it. */
+function split(ns: bigint): { readonly millis: number; readonly nanos: number } {
+  const nanos = ((ns % SECOND) + SECOND) % SECOND;
+  return { millis: Number((ns - nanos) / 1_000_000n), nanos: Number(nanos) };
+}
+
+const UNITS: Readonly<Record<string, bigint>> = {
+  ns: 1n,
+  us: 1000n,
+  µs: 1000n,
+  μs: 1000n,
+  ms: 1_000_000n,
+  s: SECOND,
+  m: 60n * SECOND,
+  h: 3600n * SECOND,
+};
+const DURATION = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+)$/;
+
+/** The nanoseconds of a text such as `1h30m`; undefined when Go would not accept it. Source: time.ParseDuration. */
+export function parseDuration(text: string): bigint | undefined {
+  if (!DURATION.test(text)) return undefined;
+  let total = 0n;
+  for (const [, whole = "", fraction = "", unit] of text.matchAll(/(\d*)(?:\.(\d*))?(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/g)) {
+    const size = UNITS[unit as string] as bigint;
+    if (whole.length > 1000) return undefined;
+    // Further digits add less than a nanosecond.
+    const digits = fraction.slice(0, 18);
+    total += BigInt(whole || "0") * size + (BigInt(digits || "0") * size) / 10n ** BigInt(digits.length);
+  }
+  if (text.startsWith("-")) total = -total;
+  return total > INT_MAX || total < -INT_MAX - 1n ? undefined : total;
+}
+
+function zoneOffset(zone: string, millis: number): number {
+  try {
+    return loadLocation(zone).offset(millis) / 1000;
+  } catch (e) {
+    if (e instanceof ZoneError) fail(e.message);
+    throw e;
+  }
+}
+
+/** An integer as strconv.Atoi reads it. */
+const atoi = (text: string): number => (/^[+-]?\d+$/.test(text) ? Number(text) : fail(`strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`));
+
+/** Seconds east of UTC, for the name of a zone or an offset such as `-08:00`. */
+function offsetOf(zone: string, millis: number): number {
+  const colon = zone.indexOf(":");
+  if (colon < 0) return zoneOffset(zone, millis);
+  const hours = atoi(zone.slice(0, colon));
+  const minutes = atoi(zone.slice(colon + 1));
+  return (hours * 60 + (zone.startsWith("-") ? -minutes : minutes)) * 60;
+}
+
+const DAY = 86_400_000;
+const PARTS: Readonly<Record<string, (time: Date) => number>> = {
+  getFullYear: (time) => time.getUTCFullYear(),
+  getMonth: (time) => time.getUTCMonth(),
+  getDate: (time) => time.getUTCDate(),
+  getDayOfMonth: (time) => time.getUTCDate() - 1,
+  getDayOfWeek: (time) => time.getUTCDay(),
+  getDayOfYear: (time) => Math.floor((time.getTime() - new Date(time).setUTCMonth(0, 1)) / DAY),
+  getHours: (time) => time.getUTCHours(),
+  getMinutes: (time) => time.getUTCMinutes(),
+  getSeconds: (time) => time.getUTCSeconds(),
+};
+
+/** The part of a timestamp that a function returns, or a duration in the function's unit. */
+export function timePart(name: string, value: Timestamp | CelDuration, zone = "UTC"): number {
+  if (value instanceof CelDuration) {
+    const unit = { getHours: "h", getMinutes: "m", getSeconds: "s" }[name] ?? "ms";
+    return Number(value.ns / (UNITS[unit] as bigint));
+  }
+  const { millis, nanos } = split(value.ns);
+  const offset = offsetOf(zone, millis);
+  return name === "getMilliseconds" ? Math.trunc(nanos / 1_000_000) : (PARTS[name] as (time: Date) => number)(new Date(millis + offset * 1000));
+}
+
+export const TIME_FUNCTIONS: readonly string[] = [...Object.keys(PARTS), "getMilliseconds"];

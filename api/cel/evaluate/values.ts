@@ -1,0 +1,155 @@
+/**
+ * The values of expressions, and the form of library functions.
+ *
+ * | CEL                 | here                                                                                                        |
+ * | ------------------- | ----------------------------------------------------------------------------------------------------------- |
+ * | int                 | a `number` that is a safe integer, beyond that a `bigint`; `intOf` makes either                              |
+ * | string, bool, null  | JavaScript's                                                                                                |
+ * | bytes               | `Uint8Array`                                                                                                |
+ * | list                | an array. It is never modified: a list of an object is the object's own array                               |
+ * | map, message        | a plain object, or a `CelMap` for keys that are no strings; `maps.ts` reads both                             |
+ * | everything else     | a `Special`: `Double`, `Uint`, `Timestamp`, `Duration`, `Optional`, `TypeValue`, and the types of libraries  |
+ *
+ * All values are canonical: no `number` is a fraction, no `bigint` a safe integer. Callers that pass objects ensure this.
+ */
+import type { Int64 } from "../../machinery/int64.js";
+
+export type CelValue = null | boolean | string | Int64 | Uint8Array | CelList | PlainMap | SpecialValue;
+export type CelList = readonly CelValue[];
+export type PlainMap = { readonly [key: string]: CelValue };
+
+/**
+ * A function of a library. It gets values, never errors, and fails by throwing a `CelError`. All overloads in `declarations.ts` with one name share one
+ * implementation; the target of a method is the first argument. The evaluator has checked the arguments, as deep as cel-go does (the first element of a list).
+ * Costs are in `cost/`.
+ */
+// biome-ignore lint/suspicious/noExplicitAny: each function names the types that its overloads let through
+export type LibraryFunction = (...args: any[]) => CelValue;
+
+/** Functions by their names in `declarations.ts`: `{ isIP: (text: string) => …, "ip.isCanonical": …, family: (ip: IP) => … }`. */
+export type CelLibrary = Readonly<Record<string, LibraryFunction>>;
+
+/** An error during an evaluation. `||`, `&&` and the quantifiers can absorb it. It is no `Error`, because a stack trace would cost more than the rule. */
+export class CelError {
+  constructor(readonly message: string) {}
+}
+
+/** Throws a CelError with upstream's message. */
+export function fail(message: string): never {
+  throw new CelError(message);
+}
+
+/** A value that has no JavaScript type. */
+export abstract class SpecialValue {
+  /** The name of its type in errors and in `type()`: `net.IP`, `kubernetes.Quantity`. */
+  abstract readonly type: string;
+  /** Called only with a value of the same class. */
+  abstract equals(other: this): boolean;
+  /** The size for the cost of calls; undefined for values without one. Source: traits.Sizer. */
+  get size(): number | undefined {
+    return undefined;
+  }
+}
+
+/** Whether the value's type comes from a library. Upstream refuses to compare such values with values of other types. */
+export const isForeign = (value: unknown): value is SpecialValue => value instanceof SpecialValue && /^(?:net|kubernetes)\./.test(value.type);
+
+export class Double extends SpecialValue {
+  readonly type = "double";
+  constructor(readonly value: number) {
+    super();
+  }
+  equals(other: Double): boolean {
+    return this.value === other.value;
+  }
+}
+
+export class Uint extends SpecialValue {
+  readonly type = "uint";
+  /** A value between 0 and 2^64 - 1. */
+  constructor(readonly value: bigint) {
+    super();
+  }
+  equals(other: Uint): boolean {
+    return this.value === other.value;
+  }
+}
+
+/** Nanoseconds since 1970. */
+export class Timestamp extends SpecialValue {
+  readonly type = "google.protobuf.Timestamp";
+  /** `offset`: the offset from UTC in the original text, in seconds east; `string()` prints it again. */
+  constructor(
+    readonly ns: bigint,
+    readonly offset = 0,
+  ) {
+    super();
+  }
+  equals(other: Timestamp): boolean {
+    return this.ns === other.ns;
+  }
+}
+
+/** Nanoseconds that fit in an int64. */
+export class CelDuration extends SpecialValue {
+  readonly type = "google.protobuf.Duration";
+  constructor(readonly ns: bigint) {
+    super();
+  }
+  equals(other: CelDuration): boolean {
+    return this.ns === other.ns;
+  }
+}
+
+/** A type as a value: `type(1)`, `int`. */
+export class TypeValue extends SpecialValue {
+  readonly type = "type";
+  constructor(readonly name: string) {
+    super();
+  }
+  equals(other: TypeValue): boolean {
+    return this.name === other.name;
+  }
+}
+
+const INT_MAX = 2n ** 63n - 1n;
+
+/** Throws "integer overflow" beyond 64 bits. */
+export function intOf(value: bigint): Int64 {
+  if (value > INT_MAX || value < -INT_MAX - 1n) fail("integer overflow");
+  const number = Number(value);
+  return Number.isSafeInteger(number) ? number : value;
+}
+
+/** Finds characters of two UTF-16 units. V8 knows of most strings without a search that they have none. */
+const PAIRS = /[\ud800-\udbff]/;
+
+/** The number of characters in a string: code points, not UTF-16 units. */
+export function characters(text: string): number {
+  if (text.length > 50 && !PAIRS.test(text)) return text.length;
+  let count = text.length;
+  for (let i = 0; i < text.length - 1; i++) {
+    if ((text.charCodeAt(i) & 0xfc00) !== 0xd800 || (text.charCodeAt(i + 1) & 0xfc00) !== 0xdc00) continue;
+    count--;
+    i++;
+  }
+  return count;
+}
+
+/** The name of a value's type, as errors have it. */
+export function typeName(value: CelValue): string {
+  switch (typeof value) {
+    case "number":
+    case "bigint":
+      return "int";
+    case "string":
+      return "string";
+    case "boolean":
+      return "bool";
+    default:
+      if (value === null) return "null_type";
+      if (Array.isArray(value)) return "list";
+      if (value instanceof SpecialValue) return value.type;
+      return value instanceof Uint8Array ? "bytes" : "map";
+  }
+}

@@ -1,0 +1,126 @@
+/** Authorization checks in expressions. Source: apiserver pkg/cel/library/authz.go. */
+import { nameIsDNSLabel, nameIsDNSSubdomain } from "../../machinery/names.js";
+import { fail, type CelLibrary, SpecialValue } from "../evaluate/values.js";
+
+/** An action on a resource or on a non-resource path. */
+type AccessAttributes =
+  | { readonly verb: string; readonly path: string }
+  | {
+      readonly verb: string;
+      readonly group: string;
+      readonly resource: string;
+      readonly subresource: string;
+      readonly namespace: string;
+      readonly name: string;
+    };
+
+interface AccessSubject {
+  readonly name: string;
+  readonly groups: readonly string[];
+}
+
+/** Answers whether a subject may do something; undefined stands for the user who makes the request. */
+export type AccessCheck = (access: AccessAttributes, subject: AccessSubject | undefined) => { readonly allowed: boolean; readonly reason: string };
+
+/** Two of these values are never equal. */
+abstract class UniqueValue extends SpecialValue {
+  equals(other: this): boolean {
+    return this === other;
+  }
+}
+
+export class CelAuthorizer extends UniqueValue {
+  readonly type = "kubernetes.authorization.Authorizer";
+  constructor(
+    readonly ask: AccessCheck,
+    readonly subject?: AccessSubject,
+  ) {
+    super();
+  }
+}
+
+class PathCheck extends UniqueValue {
+  readonly type = "kubernetes.authorization.PathCheck";
+  constructor(
+    readonly authorizer: CelAuthorizer,
+    readonly path: string,
+  ) {
+    super();
+  }
+}
+
+class GroupCheck extends UniqueValue {
+  readonly type = "kubernetes.authorization.GroupCheck";
+  constructor(
+    readonly authorizer: CelAuthorizer,
+    readonly group: string,
+  ) {
+    super();
+  }
+}
+
+type AccessResource = Omit<Extract<AccessAttributes, { group: string }>, "verb">;
+
+export class ResourceCheck extends UniqueValue {
+  readonly type = "kubernetes.authorization.ResourceCheck";
+  constructor(
+    readonly authorizer: CelAuthorizer,
+    readonly resource: AccessResource,
+  ) {
+    super();
+  }
+}
+
+class CelDecision extends UniqueValue {
+  readonly type = "kubernetes.authorization.Decision";
+  constructor(
+    readonly allowed: boolean,
+    readonly reason: string,
+  ) {
+    super();
+  }
+}
+
+const needed = (text: string, what: string): string => (text.trim() === "" ? fail(`${what} must not be empty`) : text);
+
+const narrowed =
+  (field: "subresource" | "namespace" | "name") =>
+  ({ authorizer, resource }: ResourceCheck, value: string): ResourceCheck =>
+    new ResourceCheck(authorizer, { ...resource, [field]: value });
+
+function serviceAccount({ ask }: CelAuthorizer, namespace: string, name: string): CelAuthorizer {
+  if (nameIsDNSSubdomain(name, false).length > 0) fail("Invalid service account name");
+  if (nameIsDNSLabel(namespace, false).length > 0) fail("Invalid service account namespace");
+  return new CelAuthorizer(ask, {
+    name: `system:serviceaccount:${namespace}:${name}`,
+    groups: ["system:serviceaccounts", `system:serviceaccounts:${namespace}`],
+  });
+}
+
+function check(of: PathCheck | ResourceCheck, verb: string): CelDecision {
+  const { ask, subject } = of.authorizer;
+  const { allowed, reason } = ask(of instanceof PathCheck ? { verb, path: of.path } : { verb, ...of.resource }, subject);
+  return new CelDecision(allowed, reason);
+}
+
+/** Roles cannot restrict a right by selectors, so a check with a selector has the same answer as one without. */
+const unnarrowed = (of: ResourceCheck): ResourceCheck => of;
+
+export const ACCESS: CelLibrary = {
+  path: (authorizer: CelAuthorizer, path: string) => new PathCheck(authorizer, needed(path, "path")),
+  group: (authorizer: CelAuthorizer, group: string) => new GroupCheck(authorizer, group),
+  serviceAccount,
+  resource: ({ authorizer, group }: GroupCheck, resource: string) =>
+    new ResourceCheck(authorizer, { group, resource: needed(resource, "resource"), subresource: "", namespace: "", name: "" }),
+  subresource: narrowed("subresource"),
+  namespace: narrowed("namespace"),
+  name: narrowed("name"),
+  fieldSelector: unnarrowed,
+  labelSelector: unnarrowed,
+  check,
+  allowed: ({ allowed }: CelDecision) => allowed,
+  reason: ({ reason }: CelDecision) => reason,
+  // looking up roles cannot fail
+  errored: () => false,
+  error: () => "",
+};

@@ -1,0 +1,76 @@
+/** Named formats, which return the errors of a text. Sources: apiserver pkg/cel/library/format.go; kube-openapi pkg/validation/strfmt. */
+import { isQualifiedName, isValidLabelValue, nameIsDNS1035Label, nameIsDNSLabel, nameIsDNSSubdomain, type NameRule } from "../../machinery/names.js";
+import { parseRequestURI } from "../../machinery/url.js";
+import { Optional } from "../evaluate/optional.js";
+import { parseTimestamp } from "../evaluate/time.js";
+import { type CelLibrary, SpecialValue } from "../evaluate/values.js";
+
+class NamedFormat extends SpecialValue {
+  readonly type = "kubernetes.NamedFormat";
+  constructor(
+    readonly name: string,
+    /** For the cost estimate. */
+    readonly maxRegexSize: number,
+    readonly findings: (text: string) => readonly string[],
+  ) {
+    super();
+  }
+  equals(other: NamedFormat): boolean {
+    return this.name === other.name;
+  }
+}
+
+const named = (rule: NameRule, prefix: boolean) => (text: string) => rule(text, prefix);
+const judge =
+  (isRight: (text: string) => boolean, finding: string) =>
+  (text: string): string[] =>
+    isRight(text) ? [] : [finding];
+
+function uriFindings(text: string): string[] {
+  const parsed = parseRequestURI(text);
+  return "error" in parsed ? [parsed.error] : [];
+}
+
+const UUID = /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i;
+const isBase64 = (text: string): boolean => text !== "" && text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text);
+const isDate = (text: string): boolean => /^\d{4}-\d\d-\d\d$/.test(text) && parseTimestamp(`${text}T00:00:00Z`) !== undefined;
+
+/** Upstream accepts any character before the fraction, and lower-case letters. */
+function isDateTime(text: string): boolean {
+  const [date, time] = text.toLowerCase().split("t", 2) as [string, string | undefined];
+  return time !== undefined && isDate(date) && /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:.\d+)?(?:z|[+-]\d\d:\d\d)$/.test(time);
+}
+
+const FORMATS: ReadonlyMap<string, NamedFormat> = new Map([
+  ["dns1123Label", new NamedFormat("DNS1123Label", 30, named(nameIsDNSLabel, false))],
+  ["dns1123Subdomain", new NamedFormat("DNS1123Subdomain", 60, named(nameIsDNSSubdomain, false))],
+  ["dns1035Label", new NamedFormat("DNS1035Label", 30, named(nameIsDNS1035Label, false))],
+  ["qualifiedName", new NamedFormat("QualifiedName", 60, isQualifiedName)],
+  ["dns1123LabelPrefix", new NamedFormat("DNS1123LabelPrefix", 30, named(nameIsDNSLabel, true))],
+  ["dns1123SubdomainPrefix", new NamedFormat("DNS1123SubdomainPrefix", 60, named(nameIsDNSSubdomain, true))],
+  ["dns1035LabelPrefix", new NamedFormat("DNS1035LabelPrefix", 30, named(nameIsDNS1035Label, true))],
+  ["labelValue", new NamedFormat("LabelValue", 40, isValidLabelValue)],
+  ["uri", new NamedFormat("URI", 1103, uriFindings)],
+  [
+    "uuid",
+    new NamedFormat(
+      "uuid",
+      70,
+      judge((text) => UUID.test(text), "does not match the UUID format"),
+    ),
+  ],
+  ["byte", new NamedFormat("byte", 84, judge(isBase64, "invalid base64"))],
+  ["date", new NamedFormat("date", 71, judge(isDate, "invalid date"))],
+  ["datetime", new NamedFormat("datetime", 71, judge(isDateTime, "invalid datetime"))],
+]);
+
+const optional = (format: NamedFormat | undefined): Optional => (format ? Optional.of(format) : Optional.none);
+
+export const FORMAT: CelLibrary = {
+  ...Object.fromEntries(Array.from(FORMATS, ([name, format]) => [`format.${name}`, () => format])),
+  "format.named": (name: string) => optional(FORMATS.get(name)),
+  validate: (format: NamedFormat, text: string) => {
+    const findings = format.findings(text);
+    return findings.length > 0 ? Optional.of(findings) : Optional.none;
+  },
+};

@@ -1,0 +1,124 @@
+/** IP addresses and networks. Sources: apiserver pkg/cel/library/ip.go, cidr.go; pkg/cel/ip.go, cidr.go. */
+import { quote } from "../../machinery/field.js";
+import { ipText } from "../../machinery/ip.js";
+import { fail, type CelLibrary, type CelValue, SpecialValue } from "../evaluate/values.js";
+import { type AddressBytes, isMapped, parseAddress, parsePrefix } from "../../machinery/addresses.js";
+import { invoke, isFailed } from "../evaluate/step.js";
+
+const sameBytes = (a: AddressBytes, b: AddressBytes): boolean => a.length === b.length && a.every((byte, i) => byte === b[i]);
+
+const formatAddress = (bytes: AddressBytes): string => (bytes.length === 4 ? bytes.join(".") : ipText({ bytes, is4: false, is4In6: false, leadingZeros: false }));
+
+export class IP extends SpecialValue {
+  readonly type = "net.IP";
+  constructor(readonly bytes: AddressBytes) {
+    super();
+  }
+  equals(other: IP): boolean {
+    return sameBytes(this.bytes, other.bytes);
+  }
+  override get size(): number {
+    return this.bytes.length;
+  }
+  /** The text for `string()`. */
+  override toString(): string {
+    return formatAddress(this.bytes);
+  }
+}
+
+export class CIDR extends SpecialValue {
+  readonly type = "net.CIDR";
+  constructor(
+    readonly bytes: AddressBytes,
+    readonly length: number,
+  ) {
+    super();
+  }
+  equals(other: CIDR): boolean {
+    return this.length === other.length && sameBytes(this.bytes, other.bytes);
+  }
+  override get size(): number {
+    return Math.ceil(this.length / 8);
+  }
+  override toString(): string {
+    return `${formatAddress(this.bytes)}/${this.length}`;
+  }
+  contains(bytes: AddressBytes): boolean {
+    return bytes.length === this.bytes.length && sameBytes(masked(bytes, this.length), masked(this.bytes, this.length));
+  }
+}
+
+/** Sets the bits after the prefix to zero. */
+const masked = (bytes: AddressBytes, length: number): AddressBytes => bytes.map((byte, i) => byte & (0xff00 >> Math.min(8, Math.max(0, length - 8 * i))));
+
+function parseIP(text: string): IP {
+  const parsed = parseAddress(text);
+  if ("error" in parsed) return fail(`IP Address ${quote(text)} parse error during conversion from string: ${parsed.error}`);
+  if (parsed.zone !== "") fail(`IP address ${quote(text)} with zone value is not allowed`);
+  return isMapped(parsed.bytes) ? fail(`IPv4-mapped IPv6 address ${quote(text)} is not allowed`) : new IP(parsed.bytes);
+}
+
+const WRONG_NETWORK = "network address parse error during conversion from string: ";
+
+function parseCIDR(text: string): CIDR {
+  const parsed = parsePrefix(text);
+  // Upstream repeats the text.
+  if ("error" in parsed) return fail(WRONG_NETWORK + WRONG_NETWORK + parsed.error);
+  return isMapped(parsed.bytes) ? fail(`${WRONG_NETWORK}IPv4-mapped IPv6 address ${quote(text)} is not allowed`) : new CIDR(parsed.bytes, parsed.length);
+}
+
+/** Whether a text is valid. */
+const reads =
+  (read: (text: string) => CelValue) =>
+  (text: string): boolean =>
+    !isFailed(invoke(read, text));
+const isIP = reads(parseIP);
+
+/** A function for addresses of both families. */
+const on =
+  (four: (bytes: AddressBytes) => boolean, six: (bytes: AddressBytes) => boolean) =>
+  ({ bytes }: IP): boolean =>
+    bytes.length === 4 ? four(bytes) : six(bytes);
+
+const all = (byte: number) => (bytes: AddressBytes) => bytes.every((each) => each === byte);
+const isUnspecified = on(all(0), all(0));
+const isLoopback = on(
+  ([a]) => a === 127,
+  (bytes) => bytes.every((byte, i) => byte === (i === 15 ? 1 : 0)),
+);
+const isLinkLocalUnicast = on(
+  ([a, b]) => a === 169 && b === 254,
+  ([a, b]) => a === 0xfe && ((b as number) & 0xc0) === 0x80,
+);
+const isMulticast = on(
+  ([a]) => ((a as number) & 0xf0) === 0xe0,
+  ([a]) => a === 0xff,
+);
+const isBroadcast = on(all(255), () => false);
+
+export const IPS: CelLibrary = {
+  cidr: parseCIDR,
+  containsCIDR: (net: CIDR, other: CIDR | string) => {
+    const inner = typeof other === "string" ? parseCIDR(other) : other;
+    return net.length <= inner.length && net.contains(inner.bytes);
+  },
+  containsIP: (net: CIDR, other: IP | string) => {
+    if (typeof other === "string" && !isIP(other)) fail("no such overload");
+    return net.contains((typeof other === "string" ? parseIP(other) : other).bytes);
+  },
+  family: ({ bytes }: IP) => (bytes.length === 4 ? 4 : 6),
+  ip: (value: string | CIDR) => (typeof value === "string" ? parseIP(value) : new IP(value.bytes)),
+  "ip.isCanonical": (text: string) => parseIP(text).toString() === text,
+  isCIDR: reads(parseCIDR),
+  isGlobalUnicast: (ip: IP) => ![isUnspecified, isLoopback, isLinkLocalUnicast, isMulticast, isBroadcast].some((test) => test(ip)),
+  isIP,
+  isLinkLocalMulticast: on(
+    ([a, b, c]) => a === 224 && b === 0 && c === 0,
+    ([a, b]) => a === 0xff && ((b as number) & 0x0f) === 2,
+  ),
+  isLinkLocalUnicast,
+  isLoopback,
+  isUnspecified,
+  masked: (net: CIDR) => new CIDR(masked(net.bytes, net.length), net.length),
+  prefixLength: (net: CIDR) => net.length,
+};

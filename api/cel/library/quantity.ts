@@ -1,0 +1,77 @@
+/** Resource quantities. Source: apiserver pkg/cel/library/quantity.go, pkg/cel/quantity.go. */
+import {
+  addQuantity,
+  compareQuantity,
+  formatQuantity,
+  inUnits,
+  isQuantity,
+  isZeroQuantity,
+  negateQuantity,
+  parseQuantity,
+  type Quantity,
+  QuantityError,
+  signQuantity,
+} from "../../machinery/quantity.js";
+import type { Int64 } from "../../machinery/int64.js";
+import { Double, fail, intOf, type CelLibrary, SpecialValue, type CelValue } from "../evaluate/values.js";
+
+const LIMIT = 2n ** 63n;
+
+export class QuantityValue extends SpecialValue {
+  readonly type = "kubernetes.Quantity";
+  /** `isSum` for the result of a calculation: upstream cannot compare it as the right operand. */
+  constructor(
+    readonly quantity: Quantity,
+    private readonly isSum = false,
+  ) {
+    super();
+  }
+  equals(other: QuantityValue): boolean {
+    return other.isSum ? fail("no such overload") : compareQuantity(this.quantity, other.quantity) === 0;
+  }
+  override toString(): string {
+    return formatQuantity(this.quantity);
+  }
+}
+
+function parse(text: string): QuantityValue {
+  try {
+    return new QuantityValue(parseQuantity(text));
+  } catch (e) {
+    if (e instanceof QuantityError) return fail(e.message);
+    throw e;
+  }
+}
+
+/** The value as an integer, if Go stores it as one. Source: resource.Quantity AsInt64. */
+function whole({ quantity }: QuantityValue): bigint | undefined {
+  if (quantity.big || quantity.scale < 0) return undefined;
+  const value = inUnits(quantity, 0);
+  return value < LIMIT && value >= -LIMIT ? value : undefined;
+}
+
+/** A sum with an operand that Go stores as an arbitrary-precision number is stored as one too. */
+function sum(a: Quantity, b: Quantity): QuantityValue {
+  const total = isZeroQuantity(b) ? a : isZeroQuantity(a) ? b : addQuantity(a, b);
+  const isBig = a.big || b.big || total.unscaled >= LIMIT || total.unscaled < -LIMIT;
+  return new QuantityValue(isBig ? { ...total, big: true } : total, true);
+}
+
+const negative = (q: Quantity): Quantity => (q.big ? { ...negateQuantity(q), big: true } : negateQuantity(q));
+
+const operand = (other: QuantityValue | Int64): Quantity =>
+  other instanceof QuantityValue ? other.quantity : { unscaled: BigInt(other), scale: 0, format: "DecimalExponent" };
+
+/** Versions use these comparisons too. */
+export const compareQuantities = (a: QuantityValue, b: QuantityValue): number => compareQuantity(a.quantity, b.quantity);
+
+export const QUANTITY: CelLibrary = {
+  add: (a: QuantityValue, b: QuantityValue | Int64): CelValue => sum(a.quantity, operand(b)),
+  asApproximateFloat: ({ quantity }: QuantityValue) => new Double(Number(quantity.unscaled) * Number(`1e${quantity.scale}`)),
+  asInteger: (value: QuantityValue) => intOf(whole(value) ?? fail("cannot convert value to integer")),
+  isInteger: (value: QuantityValue) => whole(value) !== undefined,
+  isQuantity,
+  quantity: parse,
+  sign: ({ quantity }: QuantityValue) => signQuantity(quantity),
+  sub: (a: QuantityValue, b: QuantityValue | Int64): CelValue => sum(a.quantity, negative(operand(b))),
+};

@@ -1,0 +1,97 @@
+/** Semantic versions. Sources: apiserver pkg/cel/library/semverlib.go; github.com/blang/semver/v4. */
+import { quote } from "../../machinery/field.js";
+import { fail, intOf, type CelLibrary, SpecialValue } from "../evaluate/values.js";
+import { invoke, isFailed } from "../evaluate/step.js";
+
+type Identifier = bigint | string;
+
+export class Semver extends SpecialValue {
+  readonly type = "kubernetes.Semver";
+  constructor(
+    readonly numbers: readonly bigint[],
+    readonly prerelease: readonly Identifier[],
+  ) {
+    super();
+  }
+  equals(other: Semver): boolean {
+    return compareVersions(this, other) === 0;
+  }
+}
+
+/** A 64-bit number without leading zeros. `what` begins the error. */
+function parseNumber(text: string, what: string): bigint {
+  if (!/^\d*$/.test(text)) fail(`Invalid character(s) found in ${what.toLowerCase()} number ${quote(text)}`);
+  if (/^0\d/.test(text)) fail(`${what} number must not contain leading zeroes ${quote(text)}`);
+  return unsigned(text);
+}
+
+function unsigned(text: string): bigint {
+  if (text === "") fail(`strconv.ParseUint: parsing "": invalid syntax`);
+  return text.length > 20 || BigInt(text) >= 2n ** 64n ? fail(`strconv.ParseUint: parsing ${quote(text)}: value out of range`) : BigInt(text);
+}
+
+function parseIdentifier(text: string): Identifier {
+  if (text === "") fail("Prerelease is empty");
+  if (/^\d+$/.test(text)) return /^0\d/.test(text) ? fail(`Numeric PreRelease version must not contain leading zeroes ${quote(text)}`) : unsigned(text);
+  return /^[0-9A-Za-z-]+$/.test(text) ? text : fail(`Invalid character(s) found in prerelease ${quote(text)}`);
+}
+
+const cut = (text: string, at: string): [string, string | undefined] => {
+  const i = text.indexOf(at);
+  return i < 0 ? [text, undefined] : [text.slice(0, i), text.slice(i + 1)];
+};
+
+export function parseSemver(text: string): Semver {
+  if (text === "") fail("Version string empty");
+  const [major = "", minor, ...others] = text.split(".");
+  if (minor === undefined || others.length === 0) return fail("No Major.Minor.Patch elements found");
+  const numbers = [parseNumber(major, "Major"), parseNumber(minor, "Minor")];
+  const [release, build] = cut(others.join("."), "+");
+  const [patch, prerelease] = cut(release, "-");
+  numbers.push(parseNumber(patch, "Patch"));
+  const identifiers = prerelease === undefined ? [] : prerelease.split(".").map(parseIdentifier);
+  for (const part of build?.split(".") ?? []) {
+    if (part === "") fail("Build meta data is empty");
+    if (!/^[0-9A-Za-z-]+$/.test(part)) fail(`Invalid character(s) found in build meta data ${quote(part)}`);
+  }
+  return new Semver(numbers, identifiers);
+}
+
+/** `v1.02` as `1.2.0`. Source: normalizeAndParse. */
+function normalized(text: string): string {
+  const [major = "", minor, ...others] = text.replace(/^v/, "").split(".");
+  const parts = [major, ...(minor === undefined ? [] : [minor]), ...(others.length > 0 ? [others.join(".")] : [])];
+  const plain = parts.map((part) => (part.length > 1 ? part.replace(/^0*(?=\d)/, "").replace(/^0*(?!\d)/, "0") : part));
+  if (plain.length < 3 && /[+-]/.test(plain[plain.length - 1] as string)) fail("short version cannot contain PreRelease/Build meta data");
+  return [...plain, "0", "0"].slice(0, 3).join(".");
+}
+
+const read = (text: string, normalize = false): Semver => parseSemver(normalize ? normalized(text) : text);
+
+const isSemver = (text: string, normalize = false): boolean => !isFailed(invoke(read, text, normalize));
+
+/** Numbers come before strings. */
+function compareIdentifiers(a: Identifier, b: Identifier): number {
+  if (typeof a !== typeof b) return typeof a === "bigint" ? -1 : 1;
+  return a < b ? -1 : a > b ? 1 : 0;
+}
+
+export function compareVersions(a: Semver, b: Semver): number {
+  for (const [i, number] of a.numbers.entries()) if (number !== b.numbers[i]) return number < (b.numbers[i] as bigint) ? -1 : 1;
+  // A version comes after its prereleases.
+  if (a.prerelease.length === 0 || b.prerelease.length === 0) return Number(b.prerelease.length > 0) - Number(a.prerelease.length > 0);
+  for (const [i, identifier] of a.prerelease.entries()) {
+    const other = b.prerelease[i];
+    if (other === undefined) return 1;
+    const order = compareIdentifiers(identifier, other);
+    if (order !== 0) return order;
+  }
+  return a.prerelease.length < b.prerelease.length ? -1 : 0;
+}
+
+const number =
+  (index: number) =>
+  ({ numbers }: Semver) =>
+    intOf(BigInt.asIntN(64, numbers[index] as bigint));
+
+export const SEMVER: CelLibrary = { isSemver, major: number(0), minor: number(1), patch: number(2), semver: read };

@@ -1,0 +1,66 @@
+/** URLs. Source: apiserver pkg/cel/library/urls.go, pkg/cel/url.go; net/url EscapedPath, ParseQuery, Hostname. */
+import { escapedPath, type GoURL, parseRequestURI, parseURL } from "../../machinery/url.js";
+import { fail, type CelLibrary, type PlainMap, SpecialValue } from "../evaluate/values.js";
+
+class URLValue extends SpecialValue {
+  readonly type = "kubernetes.URL";
+  constructor(
+    readonly parts: GoURL,
+    private readonly text: string,
+  ) {
+    super();
+  }
+  /** Upstream compares the texts that it would print. */
+  equals(other: URLValue): boolean {
+    return this.text === other.text || this.toString() === other.toString();
+  }
+  override toString(): string {
+    const { scheme, host, user, query, fragment } = this.parts;
+    return JSON.stringify([scheme, host, user, escapedPath(this.parts), query, fragment]);
+  }
+}
+
+function parse(text: string): URLValue {
+  // The first parser refuses URLs that are not absolute, the second one accepts fragments.
+  for (const read of [parseRequestURI, parseURL]) {
+    const parsed = read(text);
+    if ("error" in parsed) return fail(`URL parse error during conversion from string: ${parsed.error}`);
+    if (read === parseURL) return new URLValue(parsed, text);
+  }
+  return fail("no such overload");
+}
+
+/** A decoded part of a query; undefined for an invalid escape sequence. */
+function unescapeQuery(text: string): string | undefined {
+  if (/%(?![0-9a-fA-F]{2})/.test(text)) return undefined;
+  const parts = text.replaceAll("+", " ").split(/%([0-9a-fA-F]{2})/);
+  return Buffer.concat(parts.map((part, i) => Buffer.from(part, i % 2 === 1 ? "hex" : "utf8"))).toString("utf8");
+}
+
+function query({ parts }: URLValue): PlainMap {
+  const out = new Map<string, string[]>();
+  for (const pair of parts.query.split("&")) {
+    if (pair === "" || pair.includes(";")) continue;
+    const equal = pair.indexOf("=");
+    const key = unescapeQuery(equal < 0 ? pair : pair.slice(0, equal));
+    const value = unescapeQuery(equal < 0 ? "" : pair.slice(equal + 1));
+    if (key === undefined || value === undefined) continue;
+    const known = out.get(key);
+    if (known) known.push(value);
+    else out.set(key, [value]);
+  }
+  return Object.fromEntries(out);
+}
+
+const PORT = /:(\d*)$/;
+
+export const URLS: CelLibrary = {
+  getEscapedPath: ({ parts }: URLValue) => escapedPath(parts),
+  getHost: ({ parts }: URLValue) => parts.host,
+  getHostname: ({ parts }: URLValue) => parts.host.replace(PORT, "").replace(/^\[(.*)\]$/, "$1"),
+  getPort: ({ parts }: URLValue) => PORT.exec(parts.host)?.[1] ?? "",
+  getQuery: query,
+  getScheme: ({ parts }: URLValue) => parts.scheme,
+  isURL: (text: string) => !("error" in parseRequestURI(text)),
+  url: parse,
+};

@@ -1,0 +1,34 @@
+/** Match conditions of webhooks and policies. Source: apiserver pkg/admission/plugin/webhook/matchconditions/matcher.go. */
+import { aggregate } from "../go-fmt.js";
+import type { MatchCondition } from "../schema/api/admissionregistration.v1.js";
+import { type PolicyExpression, Expressions, OutOfBudget, type ExpressionScope } from "./expressions.js";
+
+/** The cost budget of all conditions together. Source: pkg/apis/cel/config.go RuntimeCELCostBudgetMatchConditions. */
+const BUDGET = 2_500_000;
+
+export class MatchConditions {
+  readonly #compiled: readonly PolicyExpression[];
+
+  /** `expressions`: those of the policy that the conditions belong to. */
+  constructor(
+    conditions: readonly MatchCondition[],
+    private readonly expressions = new Expressions({}),
+  ) {
+    this.#compiled = conditions.map(({ expression }) => expressions.compile(expression));
+  }
+
+  /** Whether all conditions hold, or the error that prevents an answer. One condition that does not hold decides, whatever errors the others have. */
+  judge(scope: ExpressionScope): boolean | string {
+    const errors: string[] = [];
+    const round = this.expressions.round(scope, BUDGET);
+    try {
+      const outcomes = this.#compiled.map((expression) => round.evaluate(expression));
+      for (const outcome of outcomes) if ("error" in outcome) errors.push(outcome.error);
+      if (outcomes.some((outcome) => "value" in outcome && outcome.value === false)) return false;
+    } catch (error) {
+      if (error instanceof OutOfBudget) return error.message;
+      throw error;
+    }
+    return errors.length === 0 || aggregate(errors);
+  }
+}

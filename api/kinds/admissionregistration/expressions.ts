@@ -1,0 +1,135 @@
+/** Expressions of policies and match conditions, as requests run them. Sources: apiserver pkg/admission/plugin/cel/{condition,composition,activation}.go. */
+import { type AdmissionVariables, admissionEnvironment } from "../../cel/admission.js";
+import { CelMap } from "../../cel/evaluate/maps.js";
+import { type CelProgram, programOf } from "../../cel/evaluate/program.js";
+import type { CelResult } from "../../cel/evaluate/step.js";
+import { CelError, type CelValue } from "../../cel/evaluate/values.js";
+import { type CelEnvironment, type Type, typeError } from "../../cel/index.js";
+import { DYN } from "../../cel/types.js";
+import { type FieldError, internal, invalid } from "../../machinery/field.js";
+import { variableType } from "./variables.js";
+
+/** Values by their names: `object`, `oldObject`, `request`, `namespaceObject`, `params`, `authorizer`, `authorizer.requestResource`. */
+export interface ExpressionScope {
+  readonly [name: string]: CelValue;
+  /** The variables of the current round. */
+  variables: CelValue;
+}
+
+/** An expression that can be run, or the reason why it cannot. */
+export interface PolicyExpression {
+  readonly text: string;
+  readonly program: CelProgram | { readonly error: string };
+}
+
+/**
+ * Findings on an expression that must have one of the types `wanted`; [] accepts any type. `shown` is what errors print as the value.
+ * Source: pkg/apis/admissionregistration/validation validateCELCondition.
+ */
+export function expressionErrors(environment: CelEnvironment, text: string, wanted: readonly string[], path: string, shown = text): FieldError[] {
+  const checked = environment.compile(text);
+  const error = "error" in checked ? `compilation failed: ${checked.error}` : typeError(checked.type, wanted);
+  if ("error" in checked || error !== undefined) return [invalid(path, shown, error ?? "")];
+  const program = programOf(checked);
+  return "error" in program ? [internal(path, `program instantiation failed: ${program.error}`)] : [];
+}
+
+/** Expressions that can use the same variables. */
+export class Expressions {
+  readonly #types = new Map<string, Type>();
+  readonly #variables = new Map<string, PolicyExpression>();
+
+  constructor(private readonly has: AdmissionVariables) {}
+
+  /** Adds a variable for the expressions that are compiled after it. */
+  define(name: string, text: string): void {
+    const [expression, type] = this.#compiled(text, {});
+    this.#types.set(name, type);
+    this.#variables.set(name, expression);
+  }
+
+  /** `has` lists the variables that differ from those of the other expressions. */
+  compile(text: string, has: AdmissionVariables = {}): PolicyExpression {
+    return this.#compiled(text, has)[0];
+  }
+
+  #compiled(text: string, has: AdmissionVariables): [PolicyExpression, Type] {
+    const checked = admissionEnvironment({ authorizer: true, ...this.has, ...has, variables: this.#types }).compile(text);
+    if ("error" in checked) return [{ text, program: { error: `compilation failed: ${checked.error}` } }, DYN];
+    const program = programOf(checked);
+    return [{ text, program: "error" in program ? { error: `program instantiation failed: ${program.error}` } : program }, variableType(checked.type)];
+  }
+
+  /** Begins a round of evaluations with one cost budget. Variables are computed again. */
+  round(scope: ExpressionScope, budget: number): Round {
+    return new Round(scope, this.#variables, budget);
+  }
+}
+
+/** `variables`: each is computed when it is first used. */
+class Composed extends CelMap {
+  /** The cost of the variables since it was last read. */
+  cost = 0;
+
+  constructor(
+    private readonly expressions: ReadonlyMap<string, PolicyExpression>,
+    private readonly scope: ExpressionScope,
+  ) {
+    super();
+  }
+
+  /** An error is a value here: the expression that reads the variable fails with it, or absorbs it. */
+  override get(name: CelValue): CelValue | undefined {
+    const known = super.get(name);
+    if (known !== undefined) return known;
+    const expression = this.expressions.get(String(name));
+    if (!expression) return undefined;
+    const value = this.#compute(expression, `composited variable "${name}"`) as CelValue;
+    this.set(name, value);
+    return value;
+  }
+
+  #compute({ program }: PolicyExpression, variable: string): CelResult {
+    if ("error" in program) return new CelError(`${variable} fails to compile: ${program.error}`);
+    const outcome = program.run(this.scope);
+    this.cost += outcome.cost;
+    return "error" in outcome ? new CelError(`${variable} fails to evaluate: ${outcome.error}`) : outcome.value;
+  }
+}
+
+/** Ends a round: its expressions cost more than the budget. */
+export class OutOfBudget extends Error {
+  constructor() {
+    super("validation failed due to running out of cost budget, no further validation rules will be run");
+  }
+}
+
+export type Evaluated = { readonly value: CelValue } | { readonly error: string };
+
+export class Round {
+  readonly #composed: Composed | undefined;
+
+  constructor(
+    private readonly scope: ExpressionScope,
+    variables: ReadonlyMap<string, PolicyExpression>,
+    /** The remaining budget. */
+    public left: number,
+  ) {
+    if (variables.size === 0) return;
+    this.#composed = new Composed(variables, scope);
+    scope.variables = this.#composed;
+  }
+
+  /** Throws OutOfBudget. */
+  evaluate({ text, program }: PolicyExpression): Evaluated {
+    if ("error" in program) return { error: `compilation error: ${program.error}` };
+    const outcome = program.run(this.scope);
+    this.left -= outcome.cost;
+    if (this.#composed) {
+      this.left -= this.#composed.cost;
+      this.#composed.cost = 0;
+    }
+    if (this.left < 0) throw new OutOfBudget();
+    return "error" in outcome ? { error: `expression '${text}' resulted in error: ${outcome.error}` } : outcome;
+  }
+}

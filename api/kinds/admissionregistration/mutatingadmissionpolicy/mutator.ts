@@ -1,0 +1,103 @@
+/**
+ * How a MutatingAdmissionPolicy changes an object. Sources: apiserver pkg/admission/plugin/policy/mutating/{compilation.go,patch/smd.go,patch/json_patch.go}.
+ */
+import { type Converted, jsonValue } from "../../../cel/evaluate/json.js";
+import { findMisplacedObjects, typeOfMessage } from "../../../cel/evaluate/messages.js";
+import { CelError, CelDuration, type CelList, type PlainMap, type Timestamp, type CelValue } from "../../../cel/evaluate/values.js";
+import { RawText } from "../../../machinery/exact.js";
+import type { MutatingAdmissionPolicySpec } from "../../schema/api/admissionregistration.v1.js";
+import { MatchConditions } from "../conditions.js";
+import { type PolicyExpression, Expressions, OutOfBudget, type ExpressionScope } from "../expressions.js";
+
+/** The cost budget of one mutation. Source: pkg/apis/cel/config.go RuntimeCELCostBudget. */
+const BUDGET = 10_000_000;
+
+/** A mutation that cannot be made. The failurePolicy decides what happens to the request. */
+export class MutationError extends Error {}
+
+export type PolicyPatch = { readonly configuration: Readonly<Record<string, unknown>> } | { readonly operations: readonly Readonly<Record<string, unknown>>[] };
+
+/** A value that fits no type of an apply configuration. The text is what errors print of it. */
+function misfit(value: Converted): RawText {
+  if (value === null) return new RawText("NULL_VALUE");
+  if (value instanceof Uint8Array) return new RawText(`[]uint8{${Array.from(value, (byte) => `0x${byte.toString(16)}`).join(", ")}}`);
+  return new RawText(value instanceof CelDuration ? String(value.ns) : goTime(value));
+}
+
+function goTime({ ns }: Timestamp): string {
+  const date = new Date(Number(ns / 1_000_000n));
+  const month = date.toLocaleString("en", { month: "long", timeZone: "UTC" });
+  const time = [date.getUTCDate(), date.getUTCHours(), date.getUTCMinutes(), date.getUTCSeconds(), ns % 1_000_000_000n];
+  return `time.Date(${date.getUTCFullYear()}, time.${month}, ${time.join(", ")}, time.UTC)`;
+}
+
+interface Mutation {
+  readonly isConfiguration: boolean;
+  readonly expression: PolicyExpression;
+}
+
+export class Mutator {
+  readonly #expressions: Expressions;
+  readonly #conditions: MatchConditions | undefined;
+  readonly #mutations: readonly Mutation[];
+
+  constructor({ paramKind, variables, matchConditions, mutations }: MutatingAdmissionPolicySpec) {
+    const expressions = new Expressions({ params: Boolean(paramKind) });
+    for (const { name, expression } of variables ?? []) expressions.define(name, expression);
+    this.#expressions = expressions;
+    this.#conditions = matchConditions?.length ? new MatchConditions(matchConditions, expressions) : undefined;
+    this.#mutations = (mutations ?? []).map(({ patchType, applyConfiguration, jsonPatch }) => {
+      const isConfiguration = patchType === "ApplyConfiguration";
+      const { expression = "" } = (isConfiguration ? applyConfiguration : jsonPatch) ?? {};
+      return { isConfiguration, expression: expressions.compile(expression, { patches: true }) };
+    });
+  }
+
+  get count(): number {
+    return this.#mutations.length;
+  }
+
+  /** Whether the match conditions hold, or the error that prevents an answer. */
+  judge(early: ExpressionScope): boolean | string {
+    return this.#conditions?.judge(early) ?? true;
+  }
+
+  /** The patch that a mutation makes for the object of the scope. Throws MutationFault. */
+  patch(index: number, scope: ExpressionScope): PolicyPatch {
+    const { isConfiguration, expression } = this.#mutations[index] as Mutation;
+    const value = this.#evaluate(expression, scope);
+    return isConfiguration ? { configuration: configurationOf(value) } : { operations: (value as CelList).map(operationOf) };
+  }
+
+  #evaluate(expression: PolicyExpression, scope: ExpressionScope): CelValue {
+    let outcome: ReturnType<ReturnType<Expressions["round"]>["evaluate"]>;
+    try {
+      outcome = this.#expressions.round(scope, BUDGET).evaluate(expression);
+    } catch (error) {
+      throw error instanceof OutOfBudget ? new MutationError(error.message) : error;
+    }
+    if ("error" in outcome) throw new MutationError(outcome.error);
+    return outcome.value;
+  }
+}
+
+function checkPlaces(value: CelValue): void {
+  const faults = findMisplacedObjects(value);
+  if (faults.length > 0) throw new MutationError(`type mismatch: ${faults.join("\n")}`);
+}
+
+function configurationOf(value: CelValue): Readonly<Record<string, unknown>> {
+  checkPlaces(value);
+  return jsonValue(value, misfit) as Record<string, unknown>;
+}
+
+function operationOf(value: CelValue): Readonly<Record<string, unknown>> {
+  const { op = "", path = "", from = "", value: content } = value as PlainMap;
+  if (content !== undefined && typeOfMessage(content)) checkPlaces(content);
+  try {
+    return { op, path, ...(from === "" ? {} : { from }), ...(content === undefined ? {} : { value: jsonValue(content) }) };
+  } catch (error) {
+    if (!(error instanceof CelError)) throw error;
+    throw new MutationError(`JSONPath valueExpression evaluated to a type that could not marshal to JSON: ${error.message}`);
+  }
+}

@@ -1,0 +1,25 @@
+/** MutatingAdmissionPolicyBinding. Sources: pkg/registry/admissionregistration/mutatingadmissionpolicybinding, pkg/apis/admissionregistration/validation. */
+import type { FieldError } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { validateObjectMeta } from "../../validation/metadata.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { validatePolicyBinding } from "../binding.js";
+import { defaultPolicyBinding } from "../defaults.js";
+import { admissionKind } from "../policy.js";
+import { policyBindingPrinter } from "../printers.js";
+import { validateMutatingOperations } from "../rules.js";
+
+const validate = (object: KubeObject): FieldError[] => [
+  ...validatePolicyBinding(object),
+  ...validateMutatingOperations(object.spec?.matchResources, "spec.matchResources"),
+];
+
+export const mutatingAdmissionPolicyBinding: Kind = {
+  ...admissionKind("MutatingAdmissionPolicyBinding"),
+  storageVersion: "v1beta1",
+  defaults: defaultPolicyBinding,
+  validate,
+  validateUpdate: (object) => [...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain), ...validate(object)],
+  printer: policyBindingPrinter,
+};

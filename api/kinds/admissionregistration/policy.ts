@@ -1,0 +1,149 @@
+/** What validating and mutating admission policies have in common. Source: pkg/apis/admissionregistration/validation, apiserver pkg/admission/plugin/cel/composition.go. */
+import { type AdmissionVariables, admissionEnvironment } from "../../cel/admission.js";
+import type { Type } from "../../cel/index.js";
+import { DYN } from "../../cel/types.js";
+import { type FieldError, forbidden, invalid, notSupported, required } from "../../machinery/field.js";
+import type { Kind } from "../kind.js";
+import type { KubeObject } from "../object.js";
+import type { ParamKind, ParamRef, Variable } from "../schema/api/admissionregistration.v1.js";
+import { semanticEqual } from "../validation/equality.js";
+import { validateLabelSelector } from "../validation/metadata.js";
+import { isDNS1035Label, isDNS1123Subdomain, nameIsPathSegment } from "../../machinery/names.js";
+import { expressionErrors } from "./expressions.js";
+import { variableType } from "./variables.js";
+import { builtInKind } from "../builtin.js";
+
+const STATIC_SUFFIX = ".static.k8s.io";
+
+/** Warns about names that kube-apiserver reserves for policies from manifest files. Source: validation/static_suffix.go. */
+const staticSuffixWarnings = (object: KubeObject): string[] =>
+  object.metadata.name?.endsWith(STATIC_SUFFIX)
+    ? [`metadata.name: names ending with "${STATIC_SUFFIX}" are reserved for static manifest-based configurations and cannot be managed via the API`]
+    : [];
+
+/** The names and the common fields of the kinds of this group. */
+export const admissionKind = (kind: string) =>
+  ({
+    ...builtInKind("admissionregistration.k8s.io/v1", kind),
+    categories: ["api-extensions"],
+    namespaced: false,
+    metadataRules: "plain",
+    warnings: staticSuffixWarnings,
+    generation: "spec",
+    allowUnconditionalUpdate: false,
+  }) as const satisfies Partial<Kind>;
+
+/** The group and version of an apiVersion; undefined when it has too many parts. */
+function groupVersion(apiVersion: string): readonly [group: string, version: string] | undefined {
+  if (apiVersion === "" || apiVersion === "/") return ["", ""];
+  const parts = apiVersion.split("/");
+  return parts.length === 1 ? ["", apiVersion] : parts.length === 2 ? [parts[0] as string, parts[1] as string] : undefined;
+}
+
+export function validateParamKind(paramKind: ParamKind | null | undefined, path: string): FieldError[] {
+  if (!paramKind) return [];
+  const { apiVersion = "", kind = "" } = paramKind;
+  const out: FieldError[] = [];
+  const parsed = groupVersion(apiVersion);
+  if (apiVersion === "") out.push(required(`${path}.apiVersion`));
+  else if (!parsed) out.push(invalid(`${path}.apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`));
+  else {
+    const [group, version] = parsed;
+    const groupTexts = group === "" ? [] : isDNS1123Subdomain(group);
+    if (groupTexts.length > 0) out.push(invalid(`${path}.apiVersion`, group, groupTexts.join(",")));
+    const versionTexts = version === "" ? [] : isDNS1035Label(version);
+    if (version === "") out.push(invalid(`${path}.apiVersion`, apiVersion, "version must be specified"));
+    else if (versionTexts.length > 0) out.push(invalid(`${path}.apiVersion`, version, versionTexts.join(",")));
+  }
+  const kindTexts = kind === "" ? [] : isDNS1035Label(kind.toLowerCase());
+  if (kind === "") out.push(required(`${path}.kind`));
+  else if (kindTexts.length > 0) out.push(invalid(`${path}.kind`, kind, `may have mixed case, but should otherwise match: ${kindTexts.join(",")}`));
+  return out;
+}
+
+const RESERVED = new Set("true false null in as break const continue else for function if import let loop package namespace return var void while".split(" "));
+const isIdentifier = (name: string): boolean => /^[_a-zA-Z][_a-zA-Z0-9]*$/.test(name) && !RESERVED.has(name);
+
+/** Compiles the expressions of one policy. A variable can use those before it, and all other expressions can use all variables. */
+export class PolicyCompiler {
+  private readonly variables: Map<string, Type> | undefined;
+
+  /** `composed`: whether the policy has a `variables` field. */
+  constructor(
+    private readonly has: AdmissionVariables,
+    composed: boolean,
+  ) {
+    this.variables = composed ? new Map() : undefined;
+  }
+
+  private environment(has: AdmissionVariables) {
+    return admissionEnvironment({ authorizer: true, ...this.has, ...has, ...(this.variables ? { variables: this.variables } : {}) });
+  }
+
+  /** Findings on an expression that must have one of the types `wanted`. `has` lists the variables that differ from the policy's own. */
+  errors(expression: string, wanted: readonly string[], path: string, has: AdmissionVariables = {}, shown = expression): FieldError[] {
+    return expressionErrors(this.environment(has), expression, wanted, path, shown);
+  }
+
+  validateVariables(variables: readonly Variable[] | null | undefined, path: string): FieldError[] {
+    return (variables ?? []).flatMap((variable, i) => {
+      const at = `${path}[${i}]`;
+      const { name = "", expression = "" } = variable;
+      const out: FieldError[] = [];
+      if (name.trim() === "") out.push(required(`${at}.name`, "name is not specified"));
+      else if (!isIdentifier(name)) out.push(invalid(`${at}.name`, name, "must be a valid CEL identifier"));
+      if (expression.trim() === "") return [...out, required(`${at}.expression`, "expression is not specified")];
+      const environment = this.environment({});
+      const result = environment.compile(expression);
+      out.push(...expressionErrors(environment, expression, [], `${at}.expression`));
+      this.variables?.set(name, "error" in result ? DYN : variableType(result.type));
+      return out;
+    });
+  }
+}
+
+/** Whether an update changes the conditions, or the parameters that they may use: then they are validated again. */
+export const conditionsChanged = (object: KubeObject, old: KubeObject): boolean =>
+  !semanticEqual(object.spec?.paramKind, old.spec?.paramKind) || !semanticEqual(object.spec?.matchConditions, old.spec?.matchConditions);
+
+export function validateParamRef(ref: ParamRef | null | undefined, path: string): FieldError[] {
+  if (!ref) return [];
+  const { name = "", selector } = ref;
+  const out: FieldError[] = [];
+  const exclusive = "name and selector are mutually exclusive";
+  if (name !== "") {
+    out.push(...nameIsPathSegment(name, false).map((text) => invalid(`${path}.name`, name, text)));
+    if (selector) out.push(forbidden(`${path}.name`, exclusive));
+  }
+  if (selector) {
+    out.push(...validateLabelSelector(selector, {}, `${path}.selector`));
+    if (name !== "") out.push(forbidden(`${path}.selector`, exclusive));
+  }
+  if (name === "" && !selector) out.push(required(path, "one of name or selector must be specified"));
+  const action = ref.parameterNotFoundAction ?? "";
+  if (action === "") out.push(required(`${path}.parameterNotFoundAction`));
+  else if (action !== "Deny" && action !== "Allow") out.push(notSupported(`${path}.parameterNotFoundAction`, action, ["Deny", "Allow"]));
+  return out;
+}
+
+export const paramKindCell = (object: KubeObject): string => {
+  const { paramKind } = object.spec ?? {};
+  return paramKind ? `${paramKind.apiVersion ?? ""}/${paramKind.kind ?? ""}` : "<unset>";
+};
+
+/** As Go prints metav1.LabelSelector. Source: its generated String. */
+function selectorText({ matchLabels = {}, matchExpressions = [] }: NonNullable<ParamRef["selector"]>): string {
+  const labels = Object.keys(matchLabels)
+    .sort()
+    .map((key) => `${key}: ${matchLabels[key]},`);
+  const terms = matchExpressions.map(
+    (e) => `LabelSelectorRequirement{Key:${e.key ?? ""},Operator:${e.operator ?? ""},Values:[${(e.values ?? []).join(" ")}],},`,
+  );
+  return `&LabelSelector{MatchLabels:map[string]string{${labels.join("")}},MatchExpressions:[]LabelSelectorRequirement{${terms.join("")}},}`;
+}
+
+export function paramRefCell(object: KubeObject): string {
+  const ref = object.spec?.paramRef as ParamRef | undefined;
+  if (ref?.name) return `${ref.namespace || "*"}/${ref.name}`;
+  return ref?.selector ? selectorText(ref.selector) : "<unset>";
+}

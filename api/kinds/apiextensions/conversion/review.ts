@@ -1,0 +1,66 @@
+/** The question to a conversion webhook, and how its answer is read. Source: apiextensions-apiserver pkg/apiserver/conversion/webhook_converter.go. */
+import { quote } from "../../../machinery/field.js";
+import { jsonKind } from "../../go-fmt.js";
+import { goJson } from "../../../machinery/go-json.js";
+import { kindText, knownReviewVersion, type ReviewVersion, validateReviewType } from "../../reviews.js";
+import { isMap } from "../objects/values.js";
+
+/** Why a conversion failed, in Go's words. */
+export class ConversionReviewError extends Error {
+  override name = "ConversionFault";
+}
+
+const GROUP = "apiextensions.k8s.io";
+const KIND = "ConversionReview";
+
+/** The first version of ConversionReview in the definition's list that mockube knows. */
+export function reviewVersion(versions: readonly string[] | null | undefined): ReviewVersion {
+  const found = knownReviewVersion(versions);
+  if (!found) throw new ConversionReviewError("no supported conversion review versions");
+  return found;
+}
+
+/** The question. `object` is JSON text: upstream sends one object at a time, even for lists. */
+export const reviewText = (version: ReviewVersion, uid: string, desired: string, object: string): string =>
+  `{"kind":"${KIND}","apiVersion":"${GROUP}/${version}","request":{"uid":${goJson(uid)},"desiredAPIVersion":${goJson(desired)},"objects":[${object}]},` +
+  `"response":{"uid":"","convertedObjects":null,"result":{"metadata":{}}}}\n`;
+
+/** Fields that Go reads with a fixed type: their paths, and Go's names for the types. */
+const TYPES: readonly { readonly path: readonly string[]; readonly json: string; readonly field: string; readonly type: string }[] = [
+  { path: ["response"], json: "object", field: "ConversionReview.response", type: "VERSION.ConversionResponse" },
+  { path: ["response", "uid"], json: "string", field: "ConversionResponse.response.uid", type: "types.UID" },
+  { path: ["response", "convertedObjects"], json: "array", field: "ConversionResponse.response.convertedObjects", type: "[]runtime.RawExtension" },
+  { path: ["response", "result"], json: "object", field: "ConversionResponse.response.result", type: "v1.Status" },
+  { path: ["response", "result", "status"], json: "string", field: "Status.response.result.status", type: "string" },
+  { path: ["response", "result", "message"], json: "string", field: "Status.response.result.message", type: "string" },
+];
+
+const at = (value: unknown, path: readonly string[]): unknown => path.reduce<unknown>((found, key) => (isMap(found) ? found[key] : undefined), value);
+const textAt = (value: unknown, path: readonly string[]): string => (at(value, path) ?? "") as string;
+
+/** Checks that an answer is a ConversionReview of the version that was sent. */
+function checkType(answer: unknown, version: ReviewVersion): void {
+  const fault = validateReviewType(answer, GROUP, KIND, version);
+  if (fault !== undefined) throw new ConversionReviewError(fault);
+  for (const { path, json, field, type } of TYPES) {
+    const value = at(answer, path);
+    if (value === undefined || value === null || jsonKind(value) === json) continue;
+    throw new ConversionReviewError(`json: cannot unmarshal ${jsonKind(value)} into Go struct field ${field} of type ${type.replace("VERSION", version)}`);
+  }
+}
+
+/** The objects in an answer. Throws ConversionFault with what is wrong, or with the webhook's own error message. */
+export function convertedObjects(answer: unknown, version: ReviewVersion, uid: string): readonly unknown[] {
+  checkType(answer, version);
+  const { kind = "", apiVersion = "", response } = answer as { kind?: string; apiVersion?: string; response?: unknown };
+  // v1beta1 was never strict
+  const strict = version === "v1";
+  if (strict && (kind !== KIND || apiVersion !== `${GROUP}/v1`))
+    throw new ConversionReviewError(`expected webhook response of ${kindText(`${GROUP}/v1`, KIND)}, got ${kindText(apiVersion, kind)}`);
+  if (!response) throw new ConversionReviewError("no response provided");
+  const answered = textAt(response, ["uid"]);
+  if (strict && answered !== uid) throw new ConversionReviewError(`expected response.uid=${quote(uid)}, got ${quote(answered)}`);
+  const status = textAt(response, ["result", "status"]);
+  if (status !== "Success") throw new ConversionReviewError(textAt(response, ["result", "message"]) || `response.result.status was '${status}', not 'Success'`);
+  return (at(response, ["convertedObjects"]) ?? []) as readonly unknown[];
+}

@@ -1,0 +1,33 @@
+/** Groups of the Kubernetes community need an approved API. Source: apiextensions-apiserver pkg/apihelpers/helpers.go. */
+import { type FieldError, invalid, quote, required } from "../../../machinery/field.js";
+import type { ObjectMeta } from "../../object.js";
+import { parseURL } from "../../../machinery/url.js";
+
+const ANNOTATION = "api-approved.kubernetes.io";
+const SEE = "see https://github.com/kubernetes/enhancements/pull/1111";
+
+interface Approval {
+  readonly state: "Missing" | "Unapproved" | "Approved" | "Invalid";
+  readonly reason: string;
+}
+
+/** Undefined where the group needs no approval. */
+export function approvalOf(group: string, { annotations }: ObjectMeta): Approval | undefined {
+  if (!/(^|\.)(k8s|kubernetes)\.io$/.test(group)) return undefined;
+  const text = annotations?.[ANNOTATION] ?? "";
+  const must = `protected groups must have approval annotation ${quote(ANNOTATION)}`;
+  if (text === "") return { state: "Missing", reason: `${must}, ${SEE}` };
+  if (text.startsWith("unapproved")) return { state: "Unapproved", reason: `not approved: ${quote(text)}` };
+  const url = parseURL(text);
+  if (!("error" in url) && url.scheme !== "" && url.host !== "") return { state: "Approved", reason: `approved in ${text}` };
+  return { state: "Invalid", reason: `${must} with either a URL or a reason starting with "unapproved", ${SEE}` };
+}
+
+/** An approval that was already invalid before the update may stay. */
+export function validateApproval(group: string, metadata: ObjectMeta, old?: ObjectMeta): FieldError[] {
+  const approval = approvalOf(group, metadata);
+  if (!approval || (old && approvalOf(group, old)?.state === approval.state)) return [];
+  const at = `metadata.annotations[${ANNOTATION}]`;
+  if (approval.state === "Missing") return [required(at, approval.reason)];
+  return approval.state === "Invalid" ? [invalid(at, metadata.annotations?.[ANNOTATION], approval.reason)] : [];
+}

@@ -1,0 +1,55 @@
+/** How a definition says who converts between versions. Source: apiextensions-apiserver pkg/apis/apiextensions/validation validateCustomResourceConversion. */
+import { X509Certificate } from "node:crypto";
+import { pemBlocks } from "../../certificates/pem.js";
+import { type FieldError, forbidden, invalid, notSupportedText, required } from "../../../machinery/field.js";
+import type { CustomResourceConversion } from "../../schema/api/apiextensions.v1.js";
+import { validateReviewVersions, validateWebhookClient } from "../../validation/webhook.js";
+
+const STRATEGIES = ["None", "Webhook"];
+
+/** Why a CA bundle cannot be used; undefined when it can, and when there is none. Source: client-go transport rootCertPool. */
+export function validateCABundle(bundle: string | undefined): string | undefined {
+  if (!bundle) return undefined;
+  const certificates = pemBlocks(bundle).filter(({ type, hasHeaders }) => type === "CERTIFICATE" && !hasHeaders);
+  const readable = certificates.some(({ bytes }) => {
+    try {
+      return Boolean(new X509Certificate(bytes));
+    } catch {
+      return false;
+    }
+  });
+  if (readable) return undefined;
+  return certificates.length > 0
+    ? "unable to load root certificates: failed to parse certificate: x509: malformed certificate"
+    : "unable to load root certificates: unable to parse bytes as PEM block";
+}
+
+/** `knownReview`: one of the review versions must be known; `readableBundle`: the CA bundle must hold certificates. */
+export function validateConversion(
+  conversion: CustomResourceConversion | undefined,
+  path: string,
+  knownReview: boolean,
+  readableBundle: boolean,
+): FieldError[] {
+  if (!conversion) return [];
+  const { strategy = "", webhook } = conversion;
+  const client = webhook?.clientConfig;
+  const reviews = webhook?.conversionReviewVersions ?? [];
+  const at = `${path}.webhookClientConfig`;
+  const out: FieldError[] = [];
+  if (strategy === "") out.push(required(`${path}.strategy`));
+  else if (!STRATEGIES.includes(strategy)) out.push(notSupportedText(`${path}.strategy`, strategy, STRATEGIES));
+  if (strategy !== "Webhook") {
+    if (client) out.push(forbidden(at, "should not be set when strategy is not set to Webhook"));
+    if (reviews.length > 0) out.push(forbidden(`${path}.conversionReviewVersions`, "should not be set when strategy is not set to Webhook"));
+    return out;
+  }
+  if (!client) out.push(required(at, "required when strategy is set to Webhook"));
+  else {
+    const { caBundle } = client;
+    out.push(...validateWebhookClient(client, at));
+    const fault = readableBundle ? validateCABundle(caBundle) : undefined;
+    if (fault) out.push(invalid(`${at}.caBundle`, caBundle, fault));
+  }
+  return [...out, ...validateReviewVersions(reviews, knownReview, `${path}.conversionReviewVersions`)];
+}

@@ -1,0 +1,28 @@
+/**
+ * A property that a rule below allOf, anyOf, oneOf or not names must also be declared outside of them.
+ * Source: apiextensions-apiserver pkg/apiserver/schema/complete.go.
+ */
+import { type FieldError, required } from "../../../machinery/field.js";
+import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
+import { itemOf } from "./walk.js";
+
+/** Looks in `schema`, at `at`, for the properties that `rules`, at `path`, names. */
+export function validateNestedValueValidation(rules: JSONSchemaProps, schema: JSONSchemaProps | undefined, at: string, path: string, out: FieldError[]): void {
+  const { not, allOf = [], anyOf = [], oneOf = [] } = rules;
+  if (not) nested(not, schema, at, `${path}.not`, out);
+  for (const [i, each] of allOf.entries()) nested(each, schema, at, `${path}.allOf[${i}]`, out);
+  for (const [i, each] of anyOf.entries()) nested(each, schema, at, `${path}.anyOf[${i}]`, out);
+  for (const [i, each] of oneOf.entries()) nested(each, schema, at, `${path}.oneOf[${i}]`, out);
+}
+
+function nested(rules: JSONSchemaProps, schema: JSONSchemaProps | undefined, at: string, path: string, out: FieldError[]): void {
+  if (!schema) {
+    out.push(required(at, `because it is defined in ${path}`));
+    return;
+  }
+  validateNestedValueValidation(rules, schema, at, path, out);
+  const items = itemOf(rules);
+  if (items) nested(items, itemOf(schema), `${at}.items`, `${path}.items`, out);
+  for (const [name, property] of Object.entries(rules.properties ?? {}))
+    nested(property, schema.properties?.[name], `${at}.properties[${name}]`, `${path}.properties[${name}]`, out);
+}

@@ -1,0 +1,93 @@
+/**
+ * How lists and maps are merged: `x-kubernetes-list-type`, `-list-map-keys` and `-map-type`.
+ * Source: apiextensions-apiserver pkg/apis/apiextensions/validation.
+ */
+import { type FieldError, forbidden, invalid, notSupportedText, required, PrintedValue, typed } from "../../../machinery/field.js";
+import { goJson } from "../../../machinery/go-json.js";
+import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
+import { shownItems } from "./shown.js";
+import { itemOf } from "./walk.js";
+
+/** The type that an extension needs. */
+function needsType({ type = "" }: JSONSchemaProps, path: string, wanted: string, extension: string, out: FieldError[]): void {
+  const text = `must be ${wanted} if ${extension} is specified`;
+  if (type !== wanted) out.push(type === "" ? required(`${path}.type`, text) : invalid(`${path}.type`, type, text));
+}
+
+export function validateMapType(schema: JSONSchemaProps, path: string, out: FieldError[]): void {
+  const mapType = schema["x-kubernetes-map-type"];
+  if (mapType === undefined) return;
+  needsType(schema, path, "object", "x-kubernetes-map-type", out);
+  const known = ["atomic", "granular"];
+  if (!known.includes(mapType)) out.push(notSupportedText(`${path}.x-kubernetes-map-type`, mapType, known));
+}
+
+/** Why the items of a set cannot be compared as a whole: the extension that would have to be atomic. */
+function looseItem(item: JSONSchemaProps | undefined): string | undefined {
+  const { type, "x-kubernetes-list-type": listType = "atomic", "x-kubernetes-map-type": mapType } = item ?? {};
+  if (type === "array" && listType !== "atomic") return "x-kubernetes-list-type";
+  return type === "object" && mapType !== "atomic" ? "x-kubernetes-map-type" : undefined;
+}
+
+export const hasLooseSet = (schema: JSONSchemaProps): boolean => schema["x-kubernetes-list-type"] === "set" && looseItem(itemOf(schema)) !== undefined;
+
+export function validateListType(schema: JSONSchemaProps, path: string, atomicSets: boolean, out: FieldError[]): void {
+  const { "x-kubernetes-list-type": listType, "x-kubernetes-list-map-keys": keys = [], type } = schema;
+  const item = itemOf(schema);
+  if (listType !== undefined) {
+    needsType(schema, path, "array", "x-kubernetes-list-type", out);
+    const loose = atomicSets && type === "array" && listType === "set" ? looseItem(item) : undefined;
+    if (loose) {
+      // upstream prints the list type in both cases
+      const shown = item?.["x-kubernetes-list-type"];
+      const text = "must be atomic as item of a list with x-kubernetes-list-type=set";
+      out.push(invalid(`${path}.items.${loose}`, shown === undefined ? null : typed(shown), text));
+    }
+    const known = ["atomic", "set", "map"];
+    if (!known.includes(listType)) out.push(notSupportedText(`${path}.x-kubernetes-list-type`, listType, known));
+  }
+  if (keys.length > 0 && listType !== "map") {
+    const text = "must be map if x-kubernetes-list-map-keys is non-empty";
+    out.push(listType === undefined ? required(`${path}.x-kubernetes-list-type`, text) : invalid(`${path}.x-kubernetes-list-type`, listType, text));
+  }
+  if (listType === "map") validateMap(schema, path, keys, out);
+}
+
+function validateMap(schema: JSONSchemaProps, path: string, keys: readonly string[], out: FieldError[]): void {
+  const at = `${path}.x-kubernetes-list-map-keys`;
+  const item = itemOf(schema);
+  if (keys.length === 0) out.push(required(at, "must not be empty if x-kubernetes-list-type is map"));
+  if (schema.items === undefined) out.push(required(`${path}.items`, "must have a schema if x-kubernetes-list-type is map"));
+  else if (!item) out.push(invalid(`${path}.items`, shownItems(schema.items), "must only have a single schema if x-kubernetes-list-type is map"));
+  else if (item.type !== "object") out.push(invalid(`${path}.items.type`, item.type ?? "", "must be object if parent array's x-kubernetes-list-type is map"));
+  if (item?.type !== "object") return;
+  const seen = new Set<string>();
+  const shown = new PrintedValue(goJson(keys));
+  for (const key of keys) {
+    const { type } = item.properties?.[key] ?? {};
+    if (!item.properties?.[key]) out.push(invalid(at, shown, "entries must all be names of item properties"));
+    else if (type === "array" || type === "object")
+      out.push(invalid(`${path}.items.properties[${key}].type`, item.type, "must be a scalar type if parent array's x-kubernetes-list-type is map"));
+    if (seen.has(key)) out.push(invalid(at, shown, "must not contain duplicate entries"));
+    seen.add(key);
+  }
+}
+
+/** Items that are found by their keys always have them. Source: validateMapListKeysMapSet. */
+export function validateMergeKeys(schema: JSONSchemaProps, path: string): FieldError[] {
+  const { "x-kubernetes-list-type": listType, "x-kubernetes-list-map-keys": keys = [] } = schema;
+  const item = itemOf(schema);
+  if (!item || (listType !== "set" && listType !== "map")) return [];
+  const out: FieldError[] = [];
+  if (item.nullable) out.push(forbidden(`${path}.items.nullable`, `cannot be nullable when x-kubernetes-list-type is ${listType}`));
+  for (const key of listType === "map" ? keys : []) {
+    const property = item.properties?.[key];
+    if (!property) continue;
+    const at = `${path}.items.properties[${key}]`;
+    const text = "this property is in x-kubernetes-list-map-keys, so it";
+    if (!item.required?.includes(key) && property.default === undefined)
+      out.push(required(`${at}.default`, `${text} must have a default or be a required property`));
+    if (property.nullable) out.push(forbidden(`${at}.nullable`, `${text} cannot be nullable`));
+  }
+  return out;
+}

@@ -1,0 +1,79 @@
+/**
+ * The paths in a definition that point into its objects: printer columns, the fields of `/scale`, selectable fields.
+ * Source: apiextensions-apiserver pkg/apis/apiextensions/validation.
+ */
+import { duplicate, type FieldError, invalid, required, tooMany, typed } from "../../../machinery/field.js";
+import type { CustomResourceColumnDefinition, CustomResourceSubresources, JSONSchemaProps, SelectableField } from "../../schema/api/apiextensions.v1.js";
+import { fieldPath } from "../field-path.js";
+import { structuralOf } from "../structural.js";
+import { findUnsupportedField } from "./structure.js";
+
+export const MAX_SELECTABLE = 8;
+
+const COLUMN_TYPES = ["boolean", "date", "integer", "number", "string"];
+const COLUMN_FORMATS = ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
+
+const simplePath = (path: string, value: string): FieldError[] =>
+  value.startsWith(".") ? [] : [invalid(path, value, "must be a simple json path starting with .")];
+
+export function validateColumn(column: Partial<CustomResourceColumnDefinition>, path: string): FieldError[] {
+  const { name = "", type = "", format = "", jsonPath = "" } = column;
+  const out: FieldError[] = [];
+  if (name === "") out.push(required(`${path}.name`));
+  const types = `must be one of ${COLUMN_TYPES.join(",")}`;
+  if (type === "") out.push(required(`${path}.type`, types));
+  else if (!COLUMN_TYPES.includes(type)) out.push(invalid(`${path}.type`, type, types));
+  if (format !== "" && !COLUMN_FORMATS.includes(format)) out.push(invalid(`${path}.format`, format, `must be one of ${COLUMN_FORMATS.join(",")}`));
+  return [...out, ...(jsonPath === "" ? [required(`${path}.JSONPath`)] : simplePath(`${path}.JSONPath`, jsonPath))];
+}
+
+export function validateSubresources(subresources: CustomResourceSubresources | undefined, path: string): FieldError[] {
+  const { scale } = subresources ?? {};
+  if (!scale) return [];
+  const out: FieldError[] = [];
+  const below = (field: "specReplicasPath" | "statusReplicasPath", root: string): void => {
+    const [at, value] = [`${path}.scale.${field}`, scale[field] ?? ""];
+    const errors = value === "" ? [required(at)] : simplePath(at, value);
+    if (errors.length === 0 && !value.startsWith(`${root}.`)) errors.push(invalid(at, value, `should be a json path under ${root}`));
+    out.push(...errors);
+  };
+  below("specReplicasPath", ".spec");
+  below("statusReplicasPath", ".status");
+  const selector = scale.labelSelectorPath ?? "";
+  const at = `${path}.scale.labelSelectorPath`;
+  const errors = selector === "" ? [] : simplePath(at, selector);
+  if (selector !== "" && errors.length === 0 && !/^\.(spec|status)\./.test(selector))
+    errors.push(invalid(at, typed(selector), "should be a json path under either .spec or .status"));
+  return [...out, ...errors];
+}
+
+/** `unlimited`: the stored definition had too many already, and they have not changed. */
+export function validateSelectableFields(fields: readonly SelectableField[], schema: JSONSchemaProps, path: string, unlimited: boolean): FieldError[] {
+  const out: FieldError[] = [];
+  const seen = new Set<string>();
+  const fault = findUnsupportedField(schema);
+  // upstream panics on a schema that cannot be read; here the paths are not found
+  const root = structuralOf(fault === undefined ? schema : {});
+  if (fault !== undefined) out.push(invalid(path.replace(/selectableFields$/, "schema.openAPIV3Schema"), "", fault));
+  for (const [i, { jsonPath = "" }] of fields.entries()) {
+    const at = `${path}[${i}].jsonPath`;
+    if (jsonPath === "") {
+      out.push(required(at));
+      continue;
+    }
+    const found = fieldPath(jsonPath, root, false);
+    if ("error" in found) {
+      out.push(invalid(at, jsonPath, `is an invalid path: ${found.error}`));
+      continue;
+    }
+    const [first] = found.steps;
+    if (first?.name === "metadata" && !first.key) out.push(invalid(at, jsonPath, "must not point to fields in metadata"));
+    if (!["string", "boolean", "integer"].includes(found.schema?.props.type ?? ""))
+      out.push(invalid(at, jsonPath, "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed."));
+    const text = found.steps.map(({ name, key }) => (key ? `[${name}]` : `.${name}`)).join("");
+    if (seen.has(text)) out.push(duplicate(at, jsonPath));
+    seen.add(text);
+  }
+  if (seen.size > MAX_SELECTABLE && !unlimited) out.push(tooMany(path, seen.size, MAX_SELECTABLE));
+  return out;
+}

@@ -1,0 +1,157 @@
+/**
+ * Schemas and versions as errors print them: upstream's internal types have no JSON names, so errors show Go's names and all fields.
+ * Source: apiextensions-apiserver pkg/apis/apiextensions/types.go, types_jsonschema.go.
+ */
+import { PrintedValue } from "../../../machinery/field.js";
+import { goJson } from "../../../machinery/go-json.js";
+import type { JSONSchemaProps, ValidationRule } from "../../schema/api/apiextensions.v1.js";
+import { sorted } from "../objects/go-text.js";
+import type { DefinitionVersion } from "./spec.js";
+
+type Show = (value: unknown) => unknown;
+
+/** A field: its name in Go, its name in JSON, and how a value is printed. A missing value is printed as `zero`. */
+type GoField = readonly [go: string, json: string, zero?: unknown, show?: Show];
+
+const struct =
+  (fields: readonly GoField[]): Show =>
+  (value) =>
+    Object.fromEntries(
+      fields.map(([go, json, zero = null, show]) => {
+        const item = (value as Record<string, unknown>)[json] ?? undefined;
+        return [go, item === undefined ? zero : show ? show(item) : item];
+      }),
+    );
+const listOf =
+  (show: Show): Show =>
+  (value) =>
+    (value as unknown[]).map(show);
+const mapOf =
+  (show: Show): Show =>
+  (value) =>
+    Object.fromEntries(
+      Object.entries(value as object)
+        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .map(([key, item]) => [key, show(item)]),
+    );
+
+const schema: Show = (value) => SCHEMA(value);
+const orList =
+  (field: string): Show =>
+  (value) =>
+    Array.isArray(value) ? { Schema: null, [field]: value.map(field === "Property" ? String : schema) } : { Schema: schema(value), [field]: null };
+const orBoolean: Show = (value) => (typeof value === "boolean" ? { Allows: value, Schema: null } : { Allows: true, Schema: schema(value) });
+
+const RULE = struct([
+  ["Rule", "rule", ""],
+  ["Message", "message", ""],
+  ["MessageExpression", "messageExpression", ""],
+  ["Reason", "reason"],
+  ["FieldPath", "fieldPath", ""],
+  ["OptionalOldSelf", "optionalOldSelf"],
+]);
+
+export const SCHEMA_FIELDS: readonly GoField[] = [
+  ["ID", "id", ""],
+  ["Schema", "$schema", ""],
+  ["Ref", "$ref"],
+  ["Description", "description", ""],
+  ["Type", "type", ""],
+  ["Nullable", "nullable", false],
+  ["Format", "format", ""],
+  ["Title", "title", ""],
+  ["Default", "default", null, sorted],
+  ["Maximum", "maximum"],
+  ["ExclusiveMaximum", "exclusiveMaximum", false],
+  ["Minimum", "minimum"],
+  ["ExclusiveMinimum", "exclusiveMinimum", false],
+  ["MaxLength", "maxLength"],
+  ["MinLength", "minLength"],
+  ["Pattern", "pattern", ""],
+  ["MaxItems", "maxItems"],
+  ["MinItems", "minItems"],
+  ["UniqueItems", "uniqueItems", false],
+  ["MultipleOf", "multipleOf"],
+  ["Enum", "enum", null, sorted],
+  ["MaxProperties", "maxProperties"],
+  ["MinProperties", "minProperties"],
+  ["Required", "required"],
+  ["Items", "items", null, orList("JSONSchemas")],
+  ["AllOf", "allOf", null, listOf(schema)],
+  ["OneOf", "oneOf", null, listOf(schema)],
+  ["AnyOf", "anyOf", null, listOf(schema)],
+  ["Not", "not", null, schema],
+  ["Properties", "properties", null, mapOf(schema)],
+  ["AdditionalProperties", "additionalProperties", null, orBoolean],
+  ["PatternProperties", "patternProperties", null, mapOf(schema)],
+  ["Dependencies", "dependencies", null, mapOf(orList("Property"))],
+  ["AdditionalItems", "additionalItems", null, orBoolean],
+  ["Definitions", "definitions", null, mapOf(schema)],
+  [
+    "ExternalDocs",
+    "externalDocs",
+    null,
+    struct([
+      ["Description", "description", ""],
+      ["URL", "url", ""],
+    ]),
+  ],
+  ["Example", "example", null, sorted],
+  ["XPreserveUnknownFields", "x-kubernetes-preserve-unknown-fields"],
+  ["XEmbeddedResource", "x-kubernetes-embedded-resource", false],
+  ["XIntOrString", "x-kubernetes-int-or-string", false],
+  ["XListMapKeys", "x-kubernetes-list-map-keys"],
+  ["XListType", "x-kubernetes-list-type"],
+  ["XMapType", "x-kubernetes-map-type"],
+  ["XValidations", "x-kubernetes-validations", null, listOf(RULE)],
+];
+const SCHEMA = struct(SCHEMA_FIELDS);
+
+const VERSION = struct([
+  ["Name", "name", ""],
+  ["Served", "served", false],
+  ["Storage", "storage", false],
+  ["Deprecated", "deprecated", false],
+  ["DeprecationWarning", "deprecationWarning"],
+  ["Schema", "schema", null, struct([["OpenAPIV3Schema", "openAPIV3Schema", null, schema]])],
+  [
+    "Subresources",
+    "subresources",
+    null,
+    struct([
+      ["Status", "status"],
+      [
+        "Scale",
+        "scale",
+        null,
+        struct([
+          ["SpecReplicasPath", "specReplicasPath", ""],
+          ["StatusReplicasPath", "statusReplicasPath", ""],
+          ["LabelSelectorPath", "labelSelectorPath"],
+        ]),
+      ],
+    ]),
+  ],
+  [
+    "AdditionalPrinterColumns",
+    "additionalPrinterColumns",
+    null,
+    listOf(
+      struct([
+        ["Name", "name", ""],
+        ["Type", "type", ""],
+        ["Format", "format", ""],
+        ["Description", "description", ""],
+        ["Priority", "priority", 0],
+        ["JSONPath", "jsonPath", ""],
+      ]),
+    ),
+  ],
+  ["SelectableFields", "selectableFields", null, listOf(struct([["JSONPath", "jsonPath", ""]]))],
+]);
+
+export const shownSchema = (value: JSONSchemaProps): PrintedValue => new PrintedValue(goJson(SCHEMA(value)));
+/** `items` where it is a schema or a list of them. */
+export const shownItems = (value: JSONSchemaProps["items"]): PrintedValue => new PrintedValue(goJson(orList("JSONSchemas")(value)));
+export const shownRule = (rule: ValidationRule): PrintedValue => new PrintedValue(goJson(RULE(rule)));
+export const shownVersions = (versions: readonly DefinitionVersion[]): PrintedValue => new PrintedValue(goJson(versions.map(VERSION)));

@@ -1,0 +1,77 @@
+/**
+ * An update may keep mistakes that the stored definition already has. Source: apiextensions-apiserver pkg/apis/apiextensions/validation
+ * ValidateCustomResourceDefinitionUpdate.
+ */
+import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
+import { semanticEqual } from "../../validation/equality.js";
+import { structuralOf } from "../structural.js";
+import { validateCABundle } from "./conversion.js";
+import { hasLooseSet, validateMergeKeys } from "./merging.js";
+import { MAX_SELECTABLE } from "./paths.js";
+import { hasUnprunedDefaults } from "./schema-defaults.js";
+import { KNOWN_TYPES, type SchemaStrictness } from "./schema.js";
+import { isSame, type DefinitionSpec, schemaOf, schemasOf } from "./spec.js";
+import { structuralErrors, findUnsupportedField } from "./structure.js";
+import { someSchema } from "./walk.js";
+import { knownReviewVersion } from "../../reviews.js";
+
+export interface Demands extends SchemaStrictness {
+  /** Every version needs a schema. */
+  readonly schemas: boolean;
+  readonly structural: boolean;
+  /** Defaults may contain only fields of the schema. */
+  readonly prunedDefaults: boolean;
+  readonly knownReview: boolean;
+  readonly readableBundle: boolean;
+  /** Scope and kind cannot change. */
+  readonly fixedNames: boolean;
+  /** Versions whose schema has not changed. */
+  readonly unchanged: ReadonlySet<string>;
+  /** Versions with too many selectable fields; "" stands for the fields of all versions. */
+  readonly manySelectable: ReadonlySet<string>;
+}
+
+export const ON_CREATE: Demands = {
+  types: true,
+  atomicSets: true,
+  mergeKeys: true,
+  schemas: true,
+  structural: true,
+  prunedDefaults: true,
+  knownReview: true,
+  readableBundle: false,
+  fixedNames: false,
+  unchanged: new Set(),
+  manySelectable: new Set(),
+};
+
+const isStructural = (schema: JSONSchemaProps): boolean => findUnsupportedField(schema) === undefined && structuralErrors(schema, "").length === 0;
+
+export function onUpdate(spec: DefinitionSpec, old: DefinitionSpec, established: boolean): Demands {
+  const schemas = schemasOf(old);
+  const some = (test: (schema: JSONSchemaProps) => boolean): boolean => someSchema(schemas, test);
+  const reviews = old.conversion?.webhook?.conversionReviewVersions ?? [];
+  const bundle = old.conversion?.webhook?.clientConfig?.caBundle;
+  const many = [
+    { name: "", now: spec.shared, before: old.shared },
+    ...spec.versions.map((now) => ({ name: now.name, now, before: old.versions.find(({ name }) => name === now.name) })),
+  ];
+  const isUnchanged = (name: string): boolean => old.versions.some((version) => version.name === name) && isSame(schemaOf(spec, name), schemaOf(old, name));
+  return {
+    types: !some(({ type }) => Boolean(type) && !KNOWN_TYPES.includes(type as string)),
+    atomicSets: !some(hasLooseSet),
+    mergeKeys: !some((schema) => validateMergeKeys(schema, "").length > 0),
+    schemas: Boolean(old.shared.schema?.openAPIV3Schema) || old.versions.every((version) => version.schema?.openAPIV3Schema),
+    structural: schemas.every(isStructural),
+    prunedDefaults: !schemas.some((schema) => isStructural(schema) && hasUnprunedDefaults(structuralOf(schema))),
+    knownReview: reviews.length === 0 || knownReviewVersion(reviews) !== undefined,
+    readableBundle: established && (!bundle || validateCABundle(bundle) === undefined),
+    fixedNames: established,
+    unchanged: new Set(spec.versions.map(({ name }) => name).filter(isUnchanged)),
+    manySelectable: new Set(
+      many
+        .filter(({ now, before }) => (before?.selectableFields?.length ?? 0) > MAX_SELECTABLE && semanticEqual(now.selectableFields, before?.selectableFields))
+        .map(({ name }) => name),
+    ),
+  };
+}

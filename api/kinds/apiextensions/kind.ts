@@ -1,0 +1,245 @@
+/**
+ * The kind that a version of a definition makes: the same hooks as a built-in kind, from its schema.
+ * Sources: apiextensions-apiserver pkg/apiserver/customresource_handler.go, pkg/registry/customresource/{strategy,status_strategy}.go.
+ */
+import { cloneJson, define } from "../../machinery/exact.js";
+import { goPlain, sameJson } from "../go-fmt.js";
+import { compareVersions } from "../groups.js";
+import type { Conversion, Kind, ScaleSubresource, StoredAs, Verb, Versions, ViewSubresource } from "../kind.js";
+import type { KubeObject } from "../object.js";
+import type {
+  CustomResourceDefinition,
+  CustomResourceDefinitionVersion,
+  CustomResourceSubresourceScale,
+  JSONSchemaProps,
+} from "../schema/api/apiextensions.v1.js";
+import type { CustomSchema } from "../schema/schema.js";
+import { VIEW_VERBS } from "../status.js";
+import { validateObjectMetaUpdate } from "../validation/metadata.js";
+import { applyDefaults } from "./objects/defaults.js";
+import { finalizerWarnings } from "./objects/finalizers.js";
+import { jsonPath } from "./objects/jsonpath.js";
+import { customPrinter } from "./objects/printer.js";
+import { prune } from "./objects/prune.js";
+import { forgivenRules, rulesOf } from "./objects/rules.js";
+import { nestedNumber, nestedText, partsOf } from "./objects/scale.js";
+import { type ObjectRules, validateObject, validateObjectUpdate, validateStatusUpdate } from "./objects/validate.js";
+import { isMap, type JsonMap } from "./objects/values.js";
+import { type Structural, structuralOf } from "./structural.js";
+
+/** In the order in which discovery lists them. Source: customresource_discovery_controller.go. */
+const VERBS: readonly Verb[] = ["delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"];
+
+/** The kinds of each definition by version: the versions of a definition share the kind of the storage version. */
+const made = new WeakMap<CustomResourceDefinition, DefinedVersions>();
+
+/** The served kinds of an established definition. `convert` calls its conversion webhook, if it has one. */
+export function kindsOf(definition: CustomResourceDefinition, convert?: Conversion): Kind[] {
+  const versions = definition.spec.versions ?? [];
+  // a definition with one version needs no conversion
+  if (convert && versions.length > 1 && !made.has(definition)) made.set(definition, new DefinedVersions(definition, convert));
+  return versions.filter(({ served }) => served).map(({ name }) => kindOf(definition, name));
+}
+
+/** The kind of one version, the same at every call for one definition object. The version is one of the definition. */
+export function kindOf(definition: CustomResourceDefinition, version: string): Kind {
+  let versions = made.get(definition);
+  if (!versions) {
+    versions = new DefinedVersions(definition);
+    made.set(definition, versions);
+  }
+  return versions.find(`${definition.spec.group}/${version}`) as Kind;
+}
+
+class DefinedVersions implements Versions {
+  readonly #kinds = new Map<string, Kind>();
+  #versions: ReadonlyMap<string, CustomResourceDefinitionVersion> | undefined;
+
+  constructor(
+    private readonly definition: CustomResourceDefinition,
+    readonly convert?: Conversion,
+  ) {}
+
+  get all(): readonly Kind[] {
+    const { group, versions } = this.definition.spec;
+    return (versions ?? []).map(({ name }) => this.find(`${group}/${name}`) as Kind);
+  }
+
+  find(apiVersion: string): Kind | undefined {
+    const { group, versions } = this.definition.spec;
+    let kind = this.#kinds.get(apiVersion);
+    this.#versions ??= new Map(versions?.map((version) => [`${group}/${version.name}`, version]));
+    const version = kind ? undefined : this.#versions.get(apiVersion);
+    if (version) {
+      kind = makeKind(this.definition, version, this);
+      this.#kinds.set(apiVersion, kind);
+    }
+    return kind;
+  }
+}
+
+/** The schema is read when the first object comes: many definitions never have an object. */
+class OwnSchema implements CustomSchema {
+  readonly builtIn = false;
+  #structural: Structural | undefined;
+
+  constructor(
+    readonly name: string,
+    private readonly props: JSONSchemaProps,
+  ) {}
+
+  get structural(): Structural {
+    this.#structural ??= structuralOf(this.props);
+    return this.#structural;
+  }
+}
+
+function makeKind(definition: CustomResourceDefinition, version: CustomResourceDefinitionVersion, versions: Versions): Kind {
+  const { spec, status } = definition;
+  const { group } = spec;
+  const names = status?.acceptedNames?.plural ? status.acceptedNames : spec.names;
+  const { subresources, selectableFields } = version;
+  const schema = new OwnSchema(
+    `${group.split(".").reverse().join(".")}.${version.name}.${names.kind}`,
+    version.schema?.openAPIV3Schema ?? { "x-kubernetes-preserve-unknown-fields": true },
+  );
+  const rules: ObjectRules = {
+    get schema() {
+      return schema.structural;
+    },
+    scale: subresources?.scale,
+    get validateRules() {
+      return rulesOf(schema.structural);
+    },
+  };
+  const defaults = (object: KubeObject): void => applyDefaults(object, schema.structural);
+  const storage = spec.versions?.find((each) => each.storage);
+  // for other versions the stored form applies the defaults
+  const readBack = storage?.name === version.name ? defaults : undefined;
+  return {
+    group,
+    version: version.name,
+    kind: names.kind,
+    resource: names.plural,
+    singular: names.singular || names.kind.toLowerCase(),
+    shortNames: names.shortNames,
+    categories: names.categories,
+    listKind: names.listKind || `${names.kind}List`,
+    namespaced: spec.scope === "Namespaced",
+    verbs: VERBS,
+    schema,
+    storagePath: `${group}/${names.plural}`,
+    storedAs:
+      storage && storage.name !== version.name ? storedAs(versions.find(`${group}/${storage.name}`) as Kind, `${group}/${version.name}`, schema) : undefined,
+    versions,
+    defaults,
+    readBack,
+    metadataRules: "plain",
+    validate: (object, found) => validateObject(rules, object, found),
+    validateUpdate(object, old) {
+      const found = validateObjectMetaUpdate(object.metadata, old.metadata);
+      return [...found, ...validateObjectUpdate(rules, object, old, found)];
+    },
+    warnings: (object, old) => [...forgivenRules(object), ...finalizerWarnings(object, old)],
+    // the status was reset before, where this request may not write it
+    generation: (object, old) => !sameJson({ ...object, metadata: undefined }, { ...old, metadata: undefined }),
+    allowUnconditionalUpdate: false,
+    status: subresources?.status ? statusOf(rules, readBack) : undefined,
+    scale: subresources?.scale && scaleOf(subresources.scale, spec),
+    selectable: Object.fromEntries((selectableFields ?? []).map(({ jsonPath: path }) => [path.replace(/^\./, ""), textAt(path)])),
+    printer: customPrinter(version.additionalPrinterColumns),
+    deprecated: version.deprecated ? version.deprecationWarning || deprecation(definition, version.name) : undefined,
+  };
+}
+
+/** Through `/status` a client can change only the status; managed fields follow the request. */
+const statusOf = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresource => ({
+  name: "status",
+  verbs: VIEW_VERBS,
+  resetFields: [["metadata"], ["spec"]],
+  prepareForUpdate(object, old) {
+    const { managedFields } = object.metadata;
+    for (const key of new Set([...Object.keys(object), ...Object.keys(old)])) if (key !== "status") define(object, key, old[key]);
+    object.metadata = { ...old.metadata, managedFields };
+    // a removed status gets its defaults again, which upstream adds when it reads the object from storage
+    if (object.status === undefined) readBack?.(object);
+  },
+  validateUpdate(object, old) {
+    const found = validateObjectMetaUpdate(object.metadata, old.metadata);
+    return [...found, ...validateStatusUpdate(rules, object, old, found)];
+  },
+  warningsOnUpdate: (object) => [...forgivenRules(object)],
+});
+
+/** A selected field as text, "" where there is none. */
+function textAt(path: string): (object: KubeObject) => string {
+  const find = jsonPath(path);
+  return (object) => {
+    const value = find?.(object)[0];
+    return value === undefined || value === null ? "" : goPlain(value);
+  };
+}
+
+function scaleOf(
+  { specReplicasPath, statusReplicasPath, labelSelectorPath }: CustomResourceSubresourceScale,
+  { group, versions }: CustomResourceDefinition["spec"],
+): ScaleSubresource {
+  const replicasPath = partsOf(specReplicasPath);
+  const number = (object: KubeObject, path: string): number | undefined => {
+    const found = nestedNumber(object, path);
+    return "fault" in found || found.value === undefined ? undefined : Number(found.value) | 0;
+  };
+  return {
+    replicasPath,
+    replicasPaths: Object.fromEntries(
+      (versions ?? []).map(({ name, subresources }) => [`${group}/${name}`, subresources?.scale ? partsOf(subresources.scale.specReplicasPath) : null]),
+    ),
+    fault(object) {
+      const found = [nestedNumber(object, specReplicasPath), nestedNumber(object, statusReplicasPath)];
+      if (labelSelectorPath) found.push(nestedText(object, labelSelectorPath));
+      for (const one of found) if ("fault" in one) return one.fault;
+      return undefined;
+    },
+    getReplicas: (object) => number(object, specReplicasPath),
+    setReplicas(object, replicas) {
+      let at: JsonMap = object;
+      for (const part of replicasPath.slice(0, -1)) {
+        if (!isMap(at[part])) define(at, part, {});
+        at = at[part] as JsonMap;
+      }
+      define(at, replicasPath[replicasPath.length - 1] as string, replicas);
+    },
+    getStatusReplicas: (object) => number(object, statusReplicasPath) ?? 0,
+    getSelector: (object) => {
+      const found = labelSelectorPath ? nestedText(object, labelSelectorPath) : { value: "" };
+      return "fault" in found ? "" : ((found.value as string | undefined) ?? "");
+    },
+  };
+}
+
+/** Without a webhook, versions differ only in their apiVersion and in the fields of their schemas. */
+const storedAs = (kind: Kind, apiVersion: string, schema: OwnSchema): StoredAs => ({
+  kind,
+  toStored(object) {
+    const stored = inVersion(object, `${kind.group}/${kind.version}`, (kind.schema as CustomSchema).structural);
+    // upstream applies defaults when it reads the object from storage
+    kind.defaults?.(stored);
+    return stored;
+  },
+  fromStored: (object) => inVersion(object, apiVersion, schema.structural),
+});
+
+function inVersion(object: KubeObject, apiVersion: string, structural: Structural | undefined): KubeObject {
+  const { metadata, ...rest } = object;
+  const converted: KubeObject = { ...cloneJson(rest), apiVersion, metadata };
+  prune(converted, structural);
+  return converted;
+}
+
+/** Source: defaultDeprecationWarning. */
+function deprecation({ spec }: CustomResourceDefinition, version: string): string {
+  const { group, names, versions } = spec;
+  const better = (versions ?? []).filter((each) => each.served && !each.deprecated && compareVersions(each.name, version) < 0).map(({ name }) => name);
+  const [best] = better.sort(compareVersions);
+  return `${group}/${version} ${names.kind} is deprecated${best ? `; use ${group}/${best} ${names.kind}` : ""}`;
+}

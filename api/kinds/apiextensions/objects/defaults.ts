@@ -1,0 +1,54 @@
+import { cloneJson, define } from "../../../machinery/exact.js";
+import type { Structural } from "../structural.js";
+import { hasDefault } from "./prune.js";
+import { has, isMap } from "./values.js";
+import { compiled } from "../../schema/schema.js";
+
+/** How defaults are applied to a node. */
+interface DefaultingPlan {
+  /** Defaults of this node's properties. */
+  readonly own: readonly (readonly [string, Structural])[];
+  /** Whether a node below has defaults. */
+  readonly below: boolean;
+}
+
+const planOf = compiled(({ properties, additional, items }: Structural): DefaultingPlan => {
+  const children = [...properties.values(), ...(typeof additional === "object" ? [additional] : []), ...(items ? [items] : [])];
+  return {
+    own: [...properties].filter(([, property]) => hasDefault(property)),
+    below: children.some((child) => hasDefault(child) || planOf(child).below),
+  };
+});
+
+const isRefusedNull = (value: unknown, schema: Structural): boolean => value === null && !schema.props.nullable;
+
+/**
+ * Adds the schema's defaults, in place: for missing fields, and for nulls that are not allowed. Runs on writes and on reads.
+ * Source: apiextensions-apiserver pkg/apiserver/schema/defaulting/algorithm.go.
+ */
+export function applyDefaults(value: unknown, schema: Structural | undefined): void {
+  if (!schema || typeof value !== "object" || value === null) return;
+  const plan = planOf(schema);
+  if (!plan.below) return;
+  const { properties, additional, items } = schema;
+  if (Array.isArray(value)) {
+    if (!items) return;
+    for (let i = 0; i < value.length; i++) {
+      if (isRefusedNull(value[i], items)) value[i] = defaultOf(items);
+      applyDefaults(value[i], items);
+    }
+    return;
+  }
+  if (!isMap(value)) return;
+  for (const [name, property] of plan.own) if (!has(value, name) || isRefusedNull(value[name], property)) define(value, name, defaultOf(property));
+  for (const key in value) {
+    const property = properties.get(key);
+    if (property) applyDefaults(value[key], property);
+    else if (typeof additional === "object") {
+      if (isRefusedNull(value[key], additional)) define(value, key, defaultOf(additional));
+      applyDefaults(value[key], additional);
+    }
+  }
+}
+
+const defaultOf = (schema: Structural): unknown => cloneJson(schema.props.default ?? null);

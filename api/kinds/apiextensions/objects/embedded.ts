@@ -1,0 +1,100 @@
+/**
+ * Objects within objects (`x-kubernetes-embedded-resource`): they have an apiVersion, a kind and metadata of the usual type.
+ * Source: apiextensions-apiserver pkg/apiserver/schema/objectmeta.
+ */
+import { type FieldError, invalid, required } from "../../../machinery/field.js";
+import type { ObjectMeta } from "../../object.js";
+import { validateObjectMeta } from "../../validation/metadata.js";
+import { isDNS1035Label, nameIsPathSegment } from "../../../machinery/names.js";
+import { someNode, type Structural } from "../structural.js";
+import { shownValue } from "./go-text.js";
+import { validateMetadataTypes } from "./metadata.js";
+import { has, isMap, type JsonMap } from "./values.js";
+
+/** Decodes the metadata at a path. Throws on wrong types, with Go's message; `strictErrors` lists the fields that ObjectMeta does not have. */
+export type ReadMetadata = (metadata: unknown, path: string) => { readonly metadata: ObjectMeta; readonly strictErrors: readonly string[] };
+
+/** Whether a schema has embedded resources. */
+const embeds = someNode(({ props }) => props["x-kubernetes-embedded-resource"] === true);
+
+/** Calls `visit` for every embedded resource, outer ones first, with its path. */
+function visitEmbedded(value: unknown, schema: Structural | undefined, path: string, visit: (resource: JsonMap, path: string) => void): void {
+  if (!schema || typeof value !== "object" || value === null || !embeds(schema)) return;
+  if (Array.isArray(value)) for (const [i, item] of value.entries()) visitEmbedded(item, schema.items, `${path}[${i}]`, visit);
+  if (!isMap(value)) return;
+  if (schema.props["x-kubernetes-embedded-resource"]) visit(value, path);
+  for (const key in value) {
+    const property = schema.properties.get(key);
+    if (property) visitEmbedded(value[key], property, child(path, key), visit);
+    else if (typeof schema.additional === "object") visitEmbedded(value[key], schema.additional, `${path}[${key}]`, visit);
+  }
+}
+
+const child = (path: string, key: string): string => (path ? `${path}.${key}` : key);
+
+/** Stops the walk at the first fault. */
+class EmbeddedFieldError extends Error {
+  constructor(readonly error: FieldError) {
+    super(error.message);
+  }
+}
+
+/** Normalizes the metadata of embedded resources, in place. Returns the errors of strict decoding, or why the object cannot be read. */
+export function coerceEmbedded(
+  object: JsonMap,
+  schema: Structural | undefined,
+  read: ReadMetadata,
+): { readonly strictErrors: string[]; readonly fault?: FieldError } {
+  const strictErrors: string[] = [];
+  try {
+    visitEmbedded(object, schema, "", (resource, path) => {
+      for (const key of ["apiVersion", "kind"] as const)
+        if (has(resource, key) && typeof resource[key] !== "string")
+          throw new EmbeddedFieldError(invalid(child(path, key), shownValue(resource[key]), "must be a string"));
+      if (!has(resource, "metadata")) return;
+      const at = child(path, "metadata");
+      try {
+        const { metadata, strictErrors: errors } = read(resource.metadata, at);
+        const { creationTimestamp, ...rest } = metadata;
+        resource.metadata = creationTimestamp ? metadata : rest;
+        for (const error of errors) strictErrors.push(error);
+      } catch (error) {
+        throw new EmbeddedFieldError(invalid(at, shownValue(resource.metadata), (error as Error).message));
+      }
+    });
+  } catch (error) {
+    if (!(error instanceof EmbeddedFieldError)) throw error;
+    return { strictErrors, fault: error.error };
+  }
+  return { strictErrors: strictErrors.sort() };
+}
+
+/** Findings on the required fields of every embedded resource. The metadata of resources that came from a default has not been decoded before. */
+export function validateEmbedded(object: JsonMap, schema: Structural | undefined): FieldError[] {
+  const errors: FieldError[] = [];
+  visitEmbedded(object, schema, "", (resource, path) => {
+    for (const key of ["apiVersion", "kind"]) if (!has(resource, key)) errors.push(required(child(path, key)));
+    for (const key of ["apiVersion", "kind"] as const) {
+      const value = resource[key];
+      if (value === undefined) continue;
+      const at = child(path, key);
+      if (typeof value !== "string") errors.push(invalid(at, shownValue(value), "must be a string"));
+      else if (value === "") errors.push(invalid(at, value, "must not be empty"));
+      else if (key === "apiVersion") {
+        if (value.split("/").length > 2) errors.push(invalid(at, value, `unexpected GroupVersion string: ${value}`));
+      } else {
+        const faults = isDNS1035Label(value.toLowerCase());
+        if (faults.length > 0) errors.push(invalid(at, value, `may have mixed case, but should otherwise match: ${faults.join(",")}`));
+      }
+    }
+    if (!has(resource, "metadata")) return;
+    const fault = validateMetadataTypes(resource.metadata);
+    if (fault !== undefined) errors.push(invalid(child(path, "metadata"), shownValue(resource.metadata), fault));
+    if (fault !== undefined || resource.metadata === null) return;
+    const metadata = resource.metadata as ObjectMeta;
+    errors.push(
+      ...validateObjectMeta({ ...metadata, name: metadata.name || "fakename" }, Boolean(metadata.namespace), nameIsPathSegment, child(path, "metadata")),
+    );
+  });
+  return errors;
+}

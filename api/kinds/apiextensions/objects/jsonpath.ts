@@ -1,0 +1,190 @@
+/**
+ * JSONPath as client-go evaluates it, for printer columns and selectable fields: one path, without ranges. `api/kinds/validation/jsonpath.ts` finds malformed
+ * paths. Source: client-go util/jsonpath/{parser,jsonpath}.go.
+ */
+import { jsonPathError } from "../../validation/jsonpath.js";
+import { goPlain, isInt } from "../../go-fmt.js";
+import { has, isMap } from "./values.js";
+
+/** A step from values to the values that it selects in them. */
+type JsonPathStep = (values: readonly unknown[]) => unknown[];
+
+/** A value that the step cannot be applied to: then the whole path finds nothing. */
+class JsonPathMismatch extends Error {}
+
+/** Finds the values of a path such as `.status.conditions[?(@.type=="Ready")].status`. */
+type JsonPath = (object: unknown) => readonly unknown[];
+
+/** Undefined where client-go refuses the path. */
+export function jsonPath(text: string): JsonPath | undefined {
+  if (jsonPathError(`{${text}}`) !== undefined) return undefined;
+  const run = walk(steps(text));
+  return (object) => {
+    try {
+      return run([object]);
+    } catch (error) {
+      if (error instanceof JsonPathMismatch) return [];
+      throw error;
+    }
+  };
+}
+
+const walk =
+  (all: readonly JsonPathStep[]): JsonPathStep =>
+  (values) =>
+    all.reduce<unknown[]>((found, step) => step(found), [...values]);
+
+const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
+
+/** Reads a path that is well-formed. */
+function steps(text: string): JsonPathStep[] {
+  const out: JsonPathStep[] = [];
+  let rest = text;
+  const field = (from: number): void => {
+    let end = from;
+    while (end < rest.length && !TERMINATOR.test(rest[end] as string)) end += rest[end] === "\\" ? 2 : 1;
+    const name = rest.slice(from, end);
+    out.push(name === "*" ? wildcard : member(name.replaceAll("\\", "")));
+    rest = rest.slice(end);
+  };
+  while (rest && rest[0] !== "}") {
+    const char = rest[0] as string;
+    if (rest.startsWith("[?(")) {
+      const end = filterEnd(rest);
+      out.push(filter(rest.slice(3, end)));
+      rest = rest.slice(end + 2);
+    } else if (rest.startsWith("..")) {
+      out.push(descend);
+      rest = rest.slice(2);
+      if (/^[\p{L}\p{Nd}_]/u.test(rest)) field(0);
+    } else if (char === " " || char === "@" || char === "$") rest = rest.slice(1);
+    else if (char === "[") {
+      const end = rest.indexOf("]");
+      out.push(...subscript(rest.slice(1, end)));
+      rest = rest.slice(end + 1);
+    } else if (char === '"' || char === "'") {
+      let end = 1;
+      while (rest[end] !== char || rest[end - 1] === "\\") end++;
+      out.push(constant(unquoted(rest.slice(1, end))));
+      rest = rest.slice(end + 1);
+    } else if (char === ".") field(1);
+    else {
+      const word = /^(?:[+-]?[\d.]+|[^ \t\r\n.,[\]$@{}]+)/.exec(rest)?.[0] ?? char;
+      out.push(/^[+-]?[\d.]/.test(word) ? constant(Number(word)) : word === "true" || word === "false" ? constant(word === "true") : refuse);
+      rest = rest.slice(word.length);
+    }
+  }
+  return out;
+}
+
+const unquoted = (text: string): string => text.replace(/\\(.)/gs, (_, char: string) => ({ n: "\n", t: "\t", r: "\r" })[char] ?? char);
+
+/** Words such as `range` are not allowed in a single path. */
+const refuse: JsonPathStep = () => {
+  throw new JsonPathMismatch();
+};
+
+const constant =
+  (value: unknown): JsonPathStep =>
+  (values) =>
+    values.map(() => value);
+
+const member =
+  (name: string): JsonPathStep =>
+  (values) =>
+    values.flatMap((value) => (isMap(value) && has(value, name) ? [value[name]] : []));
+
+const partsOf = (value: unknown): unknown[] =>
+  Array.isArray(value)
+    ? value
+    : isMap(value)
+      ? Object.keys(value)
+          .sort()
+          .map((key) => value[key])
+      : [];
+
+const wildcard: JsonPathStep = (values) => values.flatMap(partsOf);
+
+/** All objects and lists within the values, outer ones first. */
+const descend: JsonPathStep = (values) =>
+  values.flatMap((value) => {
+    const parts = partsOf(value);
+    return parts.length > 0 ? [value, ...descend(parts)] : [];
+  });
+
+function subscript(text: string): JsonPathStep[] {
+  const parts = text.split(",");
+  if (parts.length > 1) {
+    const all = parts.map((part) => walk(subscript(part.replace(/^ +| +$/g, ""))));
+    return [(values) => all.flatMap((step) => step(values))];
+  }
+  const key = /^'([^']*)'$/.exec(text);
+  if (key) return steps(`.${key[1]}`);
+  const [, from = "", to, by] = /^(-?\d*)(:-?\d*)?(:-?\d*)?$/.exec(text === "*" ? ":" : text) ?? [];
+  const bound = (part: string | undefined): number | undefined => (part === undefined || part === ":" ? undefined : Number(part.slice(1)));
+  const start = from === "" ? undefined : Number(from);
+  return [slice(start, to === undefined ? (start ?? 0) + 1 : bound(to), to === undefined, bound(by))];
+}
+
+/** `single`: an index, not a range. */
+const slice =
+  (from: number | undefined, to: number | undefined, single: boolean, by: number | undefined): JsonPathStep =>
+  (values) =>
+    values.flatMap((value) => {
+      if (value === null || value === undefined) return [];
+      if (!Array.isArray(value)) throw new JsonPathMismatch();
+      const { length } = value;
+      const start = (from ?? 0) < 0 ? (from as number) + length : (from ?? 0);
+      const end = to === undefined ? length : to < 0 || (to === 0 && single) ? to + length : to;
+      if (start === end) return [];
+      if (start < 0 || start >= length || end < 0 || end > length || start > end || (by !== undefined && by <= 0)) throw new JsonPathMismatch();
+      return value.slice(start, end).filter((_, i) => i % (by ?? 1) === 0);
+    });
+
+/** The position of the bracket that closes a filter; brackets in quotes do not count. */
+function filterEnd(text: string): number {
+  let quote = "";
+  for (let i = 3; ; i++) {
+    const char = text[i] as string;
+    if (quote ? char === quote && text[i - 1] !== "\\" : char === '"' || char === "'") quote = quote ? "" : char;
+    else if (char === ")" && !quote) return i;
+  }
+}
+
+function filter(text: string): JsonPathStep {
+  const sides = /^([^!<>=]+)([!<>=]+)(.+?)$/s.exec(text);
+  const left = walk(steps(sides?.[1] ?? text));
+  const right = sides ? walk(steps(sides[3] as string)) : undefined;
+  const passes = (item: unknown): boolean => {
+    if (!right) return left([item]).length > 0;
+    const found = [left([item]), right([item])];
+    if (found.some((values) => values.length === 0)) return false;
+    if (found.some((values) => values.length > 1)) throw new JsonPathMismatch();
+    return compare((found[0] as unknown[])[0], sides?.[2] as string, (found[1] as unknown[])[0]);
+  };
+  return (values) =>
+    values.flatMap((value) => {
+      if (!Array.isArray(value)) throw new JsonPathMismatch();
+      return value.filter(passes);
+    });
+}
+
+const kindOf = (value: unknown): string => (typeof value === "number" || typeof value === "bigint" ? (isInt(value) ? "int" : "float") : typeof value);
+
+/** Only values of one type can be compared. Source: client-go third_party/forked/golang/template/funcs.go. */
+function compare(left: unknown, operator: string, right: unknown): boolean {
+  const kind = kindOf(left);
+  if (kind !== kindOf(right) || kind === "object" || kind === "undefined") throw new JsonPathMismatch();
+  const [a, b] = [left as string, right as string];
+  if (operator === "==") return a === b;
+  if (operator === "!=") return a !== b;
+  if (kind === "boolean") throw new JsonPathMismatch();
+  if (operator === "<") return a < b;
+  if (operator === "<=") return a <= b;
+  if (operator === ">") return a > b;
+  if (operator === ">=") return a >= b;
+  throw new JsonPathMismatch();
+}
+
+/** A scalar as client-go prints it. */
+export const printed = (value: unknown): string => (value === null ? "<no value>" : goPlain(value));

@@ -1,0 +1,68 @@
+/** Lists that are sets or maps contain no duplicates. Source: apiextensions-apiserver pkg/apiserver/schema/listtype. */
+import { define } from "../../../machinery/exact.js";
+import { duplicate, type FieldError, invalid, MAX_FINDINGS } from "../../../machinery/field.js";
+import { someNode, type Structural } from "../structural.js";
+import { has, isMap, type JsonMap } from "./values.js";
+import { keyText, shownValue } from "./go-text.js";
+
+const listType = ({ props }: Structural): string | undefined => props["x-kubernetes-list-type"];
+
+/** Whether a schema has such lists. */
+const hasUniqueLists = someNode((node) => listType(node) === "set" || listType(node) === "map");
+
+export function validateListTypes(value: unknown, schema: Structural | undefined): FieldError[] {
+  const errors: FieldError[] = [];
+  if (schema) validateValue(value, schema, "", errors);
+  return errors;
+}
+
+function validateValue(value: unknown, schema: Structural, path: string, errors: FieldError[]): void {
+  if (typeof value !== "object" || value === null || errors.length >= MAX_FINDINGS || !hasUniqueLists(schema)) return;
+  if (Array.isArray(value)) {
+    const type = listType(schema);
+    if (type === "set") for (const i of repeated(value)) errors.push(duplicate(`${path}[${i}]`, shownValue(value[i])));
+    else if (type === "map") validateMapList(value, schema.props["x-kubernetes-list-map-keys"] ?? [], path, errors);
+    const { items } = schema;
+    if (items) for (const [i, item] of value.entries()) validateValue(item, items, `${path}[${i}]`, errors);
+  } else if (isMap(value)) {
+    for (const key in value) {
+      const property = schema.properties.get(key);
+      if (property) validateValue(value[key], property, path ? `${path}.${key}` : key, errors);
+      if (typeof schema.additional === "object") validateValue(value[key], schema.additional, `${path}[${key}]`, errors);
+    }
+  }
+}
+
+/** Indexes of duplicate values; each value is reported once. */
+function repeated(values: readonly unknown[]): number[] {
+  const scalars = new Map<unknown, number>();
+  const texts = new Map<unknown, number>();
+  const found: number[] = [];
+  for (let i = 0; i < values.length && found.length < MAX_FINDINGS; i++) {
+    const value = values[i];
+    const isScalar = typeof value !== "object" || value === null;
+    const [seen, key] = isScalar ? [scalars, value] : [texts, keyText(value)];
+    const times = seen.get(key) ?? 0;
+    seen.set(key, times + 1);
+    if (times === 1) found.push(i);
+  }
+  return found;
+}
+
+function validateMapList(items: readonly unknown[], keys: readonly string[], path: string, errors: FieldError[]): void {
+  const odd = items.findIndex((item) => item !== null && !isMap(item));
+  if (odd >= 0) {
+    errors.push(invalid(`${path}[${odd}]`, shownValue(items[odd]), "must be an object for an array of list-type map"));
+    return;
+  }
+  const keysOf = (item: unknown): JsonMap => {
+    const out: JsonMap = {};
+    for (const key of keys) if (item !== null && has(item as JsonMap, key)) define(out, key, (item as JsonMap)[key]);
+    return out;
+  };
+  const [only = "", ...others] = keys;
+  // most have one key, which is a string
+  const identities =
+    others.length > 0 ? items.map(keysOf) : items.map((item) => (item === null || !has(item as JsonMap, only) ? undefined : (item as JsonMap)[only]));
+  for (const i of repeated(identities)) errors.push(duplicate(`${path}[${i}]`, shownValue(keysOf(items[i]))));
+}

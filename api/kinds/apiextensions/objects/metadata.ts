@@ -1,0 +1,46 @@
+/** Types of metadata that no decoder has checked: defaults in schemas. Source: the fields of metav1.ObjectMeta. */
+import { jsonKind } from "../../go-fmt.js";
+import type { ObjectMeta } from "../../object.js";
+import type { ReadMetadata } from "./embedded.js";
+import { isMap } from "./values.js";
+
+const LISTS: ReadonlySet<string> = new Set(["ownerReferences", "finalizers", "managedFields"]);
+const NUMBERS: ReadonlySet<string> = new Set(["generation", "deletionGracePeriodSeconds"]);
+
+const TEXTS: ReadonlySet<string> = new Set([
+  "name",
+  "generateName",
+  "namespace",
+  "selfLink",
+  "uid",
+  "resourceVersion",
+  "creationTimestamp",
+  "deletionTimestamp",
+]);
+
+/** Go's error for metadata whose fields have the wrong type. */
+export function validateMetadataTypes(metadata: unknown): string | undefined {
+  const wrong = (value: unknown, field: string, type: string): string =>
+    `json: cannot unmarshal ${jsonKind(value)} into Go ${field ? `struct field ObjectMeta.${field}` : "value"} of type ${type}`;
+  if (metadata === null) return undefined;
+  if (!isMap(metadata)) return wrong(metadata, "", "v1.ObjectMeta");
+  for (const [field, value] of Object.entries(metadata)) {
+    if (value === null || value === undefined) continue;
+    if (field === "labels" || field === "annotations") {
+      if (!isMap(value)) return wrong(value, field, "map[string]string");
+      for (const text of Object.values(value)) if (typeof text !== "string") return wrong(text, field, "string");
+    } else if (LISTS.has(field)) {
+      if (!Array.isArray(value)) return wrong(value, field, "[]string");
+    } else if (NUMBERS.has(field)) {
+      if (typeof value !== "number") return wrong(value, field, "int64");
+    } else if (TEXTS.has(field) && typeof value !== "string") return wrong(value, field, "string");
+  }
+  return undefined;
+}
+
+/** Returns metadata unchanged, if its types are right. */
+export const readTypedMetadata: ReadMetadata = (metadata) => {
+  const fault = validateMetadataTypes(metadata);
+  if (fault !== undefined) throw new Error(fault);
+  return { metadata: (metadata ?? {}) as ObjectMeta, strictErrors: [] };
+};

@@ -1,0 +1,92 @@
+/**
+ * The value before an update: an error in a value that has not changed is tolerated.
+ * Sources: apiextensions-apiserver pkg/apiserver/validation/ratcheting.go, apiserver pkg/cel/common/{equality,maplist}.go.
+ */
+import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
+import { keyText } from "../go-text.js";
+import { has, isMap, type JsonMap } from "../values.js";
+
+/** The schema of all items; definitions cannot have one for each item. */
+export const itemsOf = ({ items }: JSONSchemaProps): JSONSchemaProps | undefined => (Array.isArray(items) ? undefined : items);
+
+/** The schema of a map's values, where there is one. */
+export const valuesOf = ({ additionalProperties }: JSONSchemaProps): JSONSchemaProps | undefined =>
+  typeof additionalProperties === "object" ? additionalProperties : undefined;
+
+const propertyOf = (schema: JSONSchemaProps, key: string): JSONSchemaProps | undefined =>
+  schema.properties && has(schema.properties, key) ? schema.properties[key] : valuesOf(schema);
+
+/** Results that one validation needs several times. */
+class CorrelationCache {
+  readonly equal = new Map<object, boolean>();
+  readonly keyed = new Map<object, Map<string, unknown>>();
+}
+
+/** The keys of an item as one scalar for look-ups; undefined when a key is missing. */
+function keyOf(item: unknown, keys: readonly string[]): string | undefined {
+  if (!isMap(item)) return undefined;
+  let text = "";
+  for (const key of keys) {
+    const part = has(item, key) ? item[key] : undefined;
+    if (part === undefined || typeof part === "object") return undefined;
+    text += `${typeof part} ${part as string}\0`;
+  }
+  return text;
+}
+
+export class Before {
+  constructor(
+    readonly value: unknown,
+    readonly schema: JSONSchemaProps,
+    readonly memory = new CorrelationCache(),
+  ) {}
+
+  /** The old value of the field, if it can be compared. `now` is the new value of the whole object. */
+  field(now: JsonMap, key: string): Before | undefined {
+    const schema = propertyOf(this.schema, key);
+    return schema && isMap(this.value) && has(this.value, key) && has(now, key) ? new Before(this.value[key], schema, this.memory) : undefined;
+  }
+
+  /** The old value of this item: only items of map lists can be matched. */
+  item(now: unknown): Before | undefined {
+    const { value, schema, memory } = this;
+    const items = itemsOf(schema);
+    const keys = schema["x-kubernetes-list-map-keys"] ?? [];
+    if (!items || !Array.isArray(value) || schema["x-kubernetes-list-type"] !== "map" || keys.length === 0) return undefined;
+    let byKey = memory.keyed.get(value);
+    if (!byKey) {
+      byKey = new Map();
+      for (const item of value) {
+        const key = keyOf(item, keys);
+        if (key !== undefined && !byKey.has(key)) byKey.set(key, item);
+      }
+      memory.keyed.set(value, byKey);
+    }
+    const found = byKey.get(keyOf(now, keys) ?? "");
+    return found === undefined ? undefined : new Before(found, items, memory);
+  }
+
+  /** Whether the value is unchanged. Fields without a schema count as changed. */
+  equals(now: unknown): boolean {
+    if (typeof now !== "object" || now === null) return now === this.value;
+    let equal = this.memory.equal.get(now);
+    if (equal === undefined) {
+      equal = this.compare(now);
+      this.memory.equal.set(now, equal);
+    }
+    return equal;
+  }
+
+  private compare(now: object): boolean {
+    const { value, schema } = this;
+    if (Array.isArray(now)) {
+      if (!Array.isArray(value) || value.length !== now.length) return false;
+      if (schema["x-kubernetes-list-type"] === "map") return now.every((item) => this.item(item)?.equals(item) === true);
+      return keyText(value) === keyText(now);
+    }
+    if (!isMap(now)) return keyText(value) === keyText(now);
+    if (!isMap(value)) return false;
+    const keys = Object.keys(now).filter((key) => has(now, key));
+    return keys.length === Object.keys(value).filter((key) => has(value, key)).length && keys.every((key) => this.field(now, key)?.equals(now[key]) === true);
+  }
+}

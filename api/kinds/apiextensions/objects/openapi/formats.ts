@@ -1,0 +1,145 @@
+/**
+ * Formats of strings. The regular expressions here cannot match a text in two ways, so none is slow.
+ * Sources: kube-openapi pkg/validation/strfmt, pkg/internal/third_party/govalidator, apiextensions-apiserver pkg/apiserver/validation/formats.go.
+ */
+import { parseDuration, TimeError } from "../../../time.js";
+import { parseCIDRSloppy, parseIPSloppy } from "../../../../machinery/ip.js";
+import { byteLength } from "../../../../machinery/names.js";
+import { parseURL } from "../../../../machinery/url.js";
+
+type FormatCheck = (text: string) => boolean;
+
+const matches =
+  (pattern: RegExp): FormatCheck =>
+  (text) =>
+    pattern.test(text);
+
+const isIPv6: FormatCheck = (text) => text.includes(":") && parseIPSloppy(text)?.leadingZeros === false;
+
+/** Source: net/url ParseRequestURI, which has no fragments. */
+function isRequestURI(text: string): boolean {
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
+  if (text.startsWith("/")) return !/[\x00-\x1f\x7f]|%(?![0-9a-fA-F]{2})/.test(text.replace(/\?.*/s, (query) => query.replaceAll("%", "")));
+  if (text === "*") return true;
+  const url = parseURL(text.replaceAll("#", "%23"));
+  return !("error" in url) && url.scheme !== "";
+}
+
+/** A function, because V8 takes long to read these classes, and few schemas have the format. */
+const hostname = (): RegExp =>
+  /^(?:[a-zA-Z0-9\p{S}\p{L}](?:-?[a-zA-Z0-9\p{S}\p{L}]{0,62})?|(?:[a-zA-Z0-9\p{S}\p{L}](?:[a-zA-Z0-9\-\p{S}\p{L}]{0,61}[a-zA-Z0-9\p{S}\p{L}])?\.)+[a-zA-Z\p{L}]{2,63})$/u;
+const isHostname: FormatCheck = (text) => byteLength(text) <= 255 && hostname().test(text) && text.split(".").every((label) => byteLength(label) <= 63);
+
+/** Characters of words in addresses: all but spaces, control and special characters. */
+const ATOM = '[^\\x00-\\x20\\x7f()<>[\\]:;@\\\\,".]';
+const QUOTED = '"(?:[^"\\\\\\x00-\\x08\\x0a-\\x1f\\x7f]|\\\\[^\\x00-\\x08\\x0a-\\x1f\\x7f])+"';
+const SPEC = `[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|${QUOTED})@[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|\\[([^[\\]\\\\]+)\\])`;
+const COMMENT = "[ \\t]*(?:\\([^()\\\\]*\\)[ \\t]*)*";
+const ADDRESS = new RegExp(`^(?:${SPEC}${COMMENT}|(?:[ \\t.]|${ATOM}|${QUOTED})*<${SPEC}>${COMMENT})$`);
+
+/** Source: net/mail ParseAddress, without groups. */
+function isEmail(text: string): boolean {
+  const found = ADDRESS.exec(text);
+  const literal = found?.[1] ?? found?.[2];
+  return found !== null && (literal === undefined || parseIPSloppy(literal)?.leadingZeros === false);
+}
+
+/** Units as Scala writes them; names that end in `.*` may have any ending. */
+const UNIT = /^(?:ns|nano.*|us|\u00b5s|micro.*|ms|milli.*|s|sec.*|m|min.*|h|hr|hour.*|d|day.*|w|wk|week.*)$/;
+
+function isDuration(text: string): boolean {
+  try {
+    parseDuration(text);
+    return true;
+  } catch (error) {
+    if (!(error instanceof TimeError)) throw error;
+  }
+  let found = false;
+  for (const [, count, unit] of text.matchAll(/(\d+)[\t\n\f\r ]*([A-Za-z\u00b5]*)/g)) {
+    if (!unit) continue;
+    if (Number(count) >= 2 ** 63) return false;
+    found ||= UNIT.test(unit.toLowerCase());
+  }
+  return found;
+}
+
+function isDate(text: string): boolean {
+  const [, year, month, day] = (/^(\d{4})-(\d\d)-(\d\d)$/.exec(text) ?? []).map(Number);
+  if (year === undefined || month === undefined || day === undefined) return false;
+  return month >= 1 && month <= 12 && day >= 1 && day <= new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
+}
+
+function isDateTime(text: string): boolean {
+  const [date, time] = text.toLowerCase().split("t", 2);
+  return time !== undefined && isDate(date as string) && /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:.\d+)?(?:z|[+-]\d\d:\d\d)$/.test(time);
+}
+
+const digitsOf = (text: string): number[] => [...text].map(Number);
+
+function isISBN10(text: string): boolean {
+  const plain = text.replace(/[\t\n\f\r -]+/g, "");
+  if (!/^\d{9}[\dX]$/.test(plain)) return false;
+  const sum = [...plain].reduce((all, char, i) => all + (i + 1) * (char === "X" ? 10 : Number(char)), 0);
+  return sum % 11 === 0;
+}
+
+function isISBN13(text: string): boolean {
+  const plain = text.replace(/[\t\n\f\r -]+/g, "");
+  return /^\d{13}$/.test(plain) && digitsOf(plain).reduce((all, digit, i) => all + digit * (i % 2 ? 3 : 1), 0) % 10 === 0;
+}
+
+const CARD = /^(?:4\d{12}(?:\d{3})?|5[1-5]\d{14}|6(?:011|5\d\d)\d{12}|3[47]\d{13}|3(?:0[0-5]|[68]\d)\d{11}|(?:2131|1800|35\d{3})\d{11})$/;
+
+function isCreditCard(text: string): boolean {
+  const plain = text.replace(/\D+/g, "");
+  if (!CARD.test(plain)) return false;
+  const doubled = digitsOf(plain)
+    .reverse()
+    .map((digit, i) => (i % 2 ? Math.floor((2 * digit) / 10) + ((2 * digit) % 10) : digit));
+  return doubled.reduce((a, b) => a + b, 0) % 10 === 0;
+}
+
+const uuid = (third = "[0-9a-f]{4}", fourth = "[0-9a-f]{4}"): FormatCheck =>
+  matches(new RegExp(`^[0-9a-f]{8}-?[0-9a-f]{4}-?${third}-?${fourth}-?[0-9a-f]{12}$`, "i"));
+const SHORT_NAME = "[a-z0-9](?:[-a-z0-9]*[a-z0-9])?";
+const SHORT = new RegExp(`^${SHORT_NAME}$`);
+const LONG = new RegExp(`^${SHORT_NAME}(?:\\.${SHORT_NAME})*$`);
+const COLOR = "[\\t\\n\\f\\r ]*(?:0|[1-9]\\d?|1\\d\\d?|2[0-4]\\d|25[0-5])[\\t\\n\\f\\r ]*";
+
+/** By name without dashes. */
+const FORMATS: ReadonlyMap<string, FormatCheck> = new Map<string, FormatCheck>([
+  ["bsonobjectid", matches(/^[0-9a-fA-F]{24}$/)],
+  ["uri", isRequestURI],
+  ["email", isEmail],
+  ["hostname", isHostname],
+  ["ipv4", (text) => text.includes(".") && parseIPSloppy(text) !== undefined],
+  ["ipv6", isIPv6],
+  ["cidr", (text) => parseCIDRSloppy(text) !== undefined],
+  [
+    "mac",
+    matches(
+      /^(?:[0-9a-f]{2}(?:(?::[0-9a-f]{2}){5}|(?::[0-9a-f]{2}){7}|(?::[0-9a-f]{2}){19}|(?:-[0-9a-f]{2}){5}|(?:-[0-9a-f]{2}){7}|(?:-[0-9a-f]{2}){19})|[0-9a-f]{4}(?:(?:\.[0-9a-f]{4}){2}|(?:\.[0-9a-f]{4}){3}|(?:\.[0-9a-f]{4}){9})|[0-9a-f]{12}|[0-9a-f]{16}|[0-9a-f]{40})$/i,
+    ),
+  ],
+  ["uuid", uuid()],
+  ["uuid3", uuid("3[0-9a-f]{3}")],
+  ["uuid4", uuid("4[0-9a-f]{3}", "[89ab][0-9a-f]{3}")],
+  ["uuid5", uuid("5[0-9a-f]{3}", "[89ab][0-9a-f]{3}")],
+  ["isbn", (text) => isISBN10(text) || isISBN13(text)],
+  ["isbn10", isISBN10],
+  ["isbn13", isISBN13],
+  ["creditcard", isCreditCard],
+  ["ssn", (text) => text.length === 11 && /^\d{3}[- ]?\d\d[- ]?\d{4}$/.test(text)],
+  ["hexcolor", matches(/^#?(?:[0-9a-fA-F]{3}|[0-9a-fA-F]{6})$/)],
+  ["rgbcolor", matches(new RegExp(`^rgb\\(${COLOR},${COLOR},${COLOR}\\)$`))],
+  ["byte", (text) => text !== "" && text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text)],
+  ["password", () => true],
+  ["date", isDate],
+  ["duration", isDuration],
+  ["datetime", isDateTime],
+  ["k8sshortname", (text) => text.length <= 63 && SHORT.test(text)],
+  ["k8slongname", (text) => text.length <= 253 && LONG.test(text)],
+]);
+
+/** The check of a string format; undefined for a format that Kubernetes does not know and ignores. */
+export const formatTest = (format: string): FormatCheck | undefined => FORMATS.get(format.replaceAll("-", ""));

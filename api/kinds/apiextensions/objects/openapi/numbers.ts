@@ -1,0 +1,81 @@
+/** Checks of numbers, as Go makes them on int64 and float64. Source: kube-openapi pkg/validation/validate/{validator,values}.go. */
+import { PrintedValue } from "../../../../machinery/field.js";
+import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
+import { goFloat, isInt } from "../../../go-fmt.js";
+import type { SchemaReport } from "./report.js";
+import { general, notPositive, should } from "./words.js";
+
+const MAX_SAFE = Number.MAX_SAFE_INTEGER;
+
+/** Whether a float counts as an integer, rounding errors included. Source: go-openapi/swag IsFloat64AJSONInteger. */
+export function isNearlyInteger(value: number): boolean {
+  if (Number.isNaN(value) || Math.abs(value) > MAX_SAFE) return false;
+  if (Number.isInteger(value)) return true;
+  if (value < 1) return false;
+  const whole = Math.trunc(value);
+  return (value - whole) / (value + whole) < 1e-9;
+}
+
+/** Go's conversion to int64: a value that is too large becomes the smallest int64. */
+export const toInt64 = (value: number | bigint): bigint =>
+  typeof value === "bigint" ? value : Math.abs(value) < 2 ** 63 ? BigInt(Math.trunc(value)) : -(2n ** 63n);
+
+function inRange(value: number | bigint, type: string | undefined, format: string): boolean {
+  if (type === "integer") {
+    if (typeof value === "number" && !Number.isInteger(value)) return false;
+    const limit = format === "int32" ? 2 ** 31 : 2 ** 63;
+    return value >= -limit && value < limit;
+  }
+  return format !== "float" || Number.isFinite(Math.fround(Number(value)));
+}
+
+const rangeText = (what: string, type: string, format: string, path: string): string =>
+  `${what} value must be of type ${type} ${format ? `with format ${format}` : "(default format)"} in ${path}`;
+
+/** What a schema says of numbers. */
+export interface NumberRules {
+  readonly props: JSONSchemaProps;
+  /** Undefined where the schema allows several types or any. */
+  readonly type: "integer" | "number" | undefined;
+  readonly format: string;
+}
+
+/** `value` is an int64 or a float. */
+export function checkNumber(value: number | bigint, { props, type, format }: NumberRules, path: string, report: SchemaReport): void {
+  const check = (what: string, number: number | bigint): boolean => {
+    if (inRange(number, type, format)) return true;
+    report.add(general(rangeText(what, type as string, format, path)));
+    return false;
+  };
+  check("Checked", value);
+  const { multipleOf, minimum, maximum } = props;
+  // limits are compared as int64 when the value is one, unless a limit is not a valid value of the type
+  const whole = isInt(value);
+  if (multipleOf !== undefined) checkMultiple(value, multipleOf, check("MultipleOf", multipleOf) && whole, path, report);
+  if (minimum !== undefined) {
+    const [given, limit, text] = comparable(value, minimum, check("Minimum boundary", minimum) && whole);
+    const exclusive = props.exclusiveMinimum === true;
+    if (exclusive ? given <= limit : given < limit)
+      report.add(should(path, text(given), `be greater than ${exclusive ? "" : "or equal to "}${text(limit).text}`));
+  }
+  if (maximum !== undefined) {
+    const [given, limit, text] = comparable(value, maximum, check("Maximum boundary", maximum) && whole);
+    const exclusive = props.exclusiveMaximum === true;
+    if (exclusive ? given >= limit : given > limit) report.add(should(path, text(given), `be less than ${exclusive ? "" : "or equal to "}${text(limit).text}`));
+  }
+}
+
+type NumberFormatter = (value: number | bigint) => PrintedValue;
+const intText: NumberFormatter = (value) => new PrintedValue(String(value));
+const floatText: NumberFormatter = (value) => new PrintedValue(goFloat(Number(value)));
+
+/** A value and its limit as int64, or both as floats, and how Go prints them. */
+const comparable = (value: number | bigint, limit: number, asInt: boolean): [number | bigint, number | bigint, NumberFormatter] =>
+  asInt ? [value, Number.isSafeInteger(limit) ? limit : toInt64(limit), intText] : [Number(value), limit, floatText];
+
+function checkMultiple(value: number | bigint, multipleOf: number, asInt: boolean, path: string, report: SchemaReport): void {
+  const [given, factor, text] = comparable(value, multipleOf, asInt);
+  if (factor <= 0) report.add(notPositive(path, text(factor)));
+  else if (asInt ? BigInt(given) % BigInt(factor) !== 0n : !isNearlyInteger(multipleOf < 1 ? (1 / multipleOf) * Number(given) : Number(given) / multipleOf))
+    report.add(should(path, text(given), `be a multiple of ${text(factor).text}`));
+}

@@ -1,0 +1,206 @@
+/**
+ * Validation by OpenAPI schema, with the findings of kube-openapi in its order: type, alternatives, text, format, number, list, enum, object.
+ * Source: kube-openapi pkg/validation/validate/{schema,type,validator,slice_validator,object_validator}.go.
+ */
+import { NumberText } from "../../../../machinery/exact.js";
+import { goRegExp, RegExpError } from "../../../../regexp/index.js";
+import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
+import { isInt } from "../../../go-fmt.js";
+import { has, isMap, type JsonMap } from "../values.js";
+import { checkAlternatives } from "./alternatives.js";
+import { type Before, itemsOf, valuesOf } from "./correlation.js";
+import { enumTest } from "./enum.js";
+import { isForDefaults } from "./for-defaults.js";
+import { formatTest } from "./formats.js";
+import { checkNumber, isNearlyInteger, type NumberRules } from "./numbers.js";
+import type { SchemaReport } from "./report.js";
+import { missing, notAllowed, notInEnum, should, tooLongText, tooManyItems, tooManyProperties, wrongType } from "./words.js";
+import { compiled } from "../../../schema/schema.js";
+
+/** The JSON type of a value and, for numbers, the format in which Go keeps it. */
+type ValueFormat = readonly [type: string, format: string];
+const NULL: ValueFormat = ["null", ""];
+const TEXT: ValueFormat = ["string", ""];
+const BOOLEAN: ValueFormat = ["boolean", ""];
+const LIST: ValueFormat = ["array", ""];
+const OBJECT: ValueFormat = ["object", ""];
+const INTEGER: ValueFormat = ["integer", "int64"];
+const FLOAT: ValueFormat = ["number", "float64"];
+
+function typeOf(value: unknown): ValueFormat {
+  switch (typeof value) {
+    case "string":
+      return TEXT;
+    case "boolean":
+      return BOOLEAN;
+    case "number":
+    case "bigint":
+      return isInt(value) ? INTEGER : FLOAT;
+  }
+  if (value === null || value === undefined) return NULL;
+  if (value instanceof NumberText) return FLOAT;
+  return Array.isArray(value) ? LIST : OBJECT;
+}
+
+/** The format, if it is known for the type. Source: StripUnsupportedFormatsPostProcessorForVersion. */
+function knownFormat({ type, format = "", "x-kubernetes-int-or-string": intOrString }: JSONSchemaProps): string {
+  if (intOrString || !type || type === "string") return formatTest(format) ? format : "";
+  if (type === "integer") return format === "int32" || format === "int64" ? format : "";
+  if (type === "number") return format === "float" || format === "double" ? format : "";
+  return "";
+}
+
+/** An own property, not one of Object.prototype. */
+const child = (schemas: Readonly<Record<string, JSONSchemaProps>> | undefined, key: string): JSONSchemaProps | undefined =>
+  schemas && has(schemas, key) ? schemas[key] : undefined;
+
+/** A schema, prepared for validation. */
+class SchemaValidator {
+  private readonly types: readonly string[];
+  private readonly format: string;
+  private readonly formatTest: ((text: string) => boolean) | undefined;
+  private readonly enumTest: ((value: unknown) => boolean) | undefined;
+  private readonly numberRules: NumberRules;
+  private readonly properties: readonly string[];
+  private readonly hasAlternatives: boolean;
+
+  constructor(private readonly props: JSONSchemaProps) {
+    const { type, properties, allOf, anyOf, oneOf, not } = props;
+    this.types = props["x-kubernetes-int-or-string"] ? ["integer", "string"] : type ? [type] : [];
+    this.format = isForDefaults(props) ? (props.format ?? "") : knownFormat(props);
+    this.formatTest = this.format ? formatTest(this.format) : undefined;
+    this.enumTest = props.enum?.length ? enumTest(props.enum) : undefined;
+    const numberType = this.types.length === 1 && (type === "integer" || type === "number") ? type : undefined;
+    this.numberRules = { props, type: numberType, format: this.format };
+    this.properties = Object.keys(properties ?? {});
+    this.hasAlternatives = Boolean(allOf?.length || anyOf?.length || oneOf?.length || not);
+  }
+
+  /** `before` is the value before an update, where it is known. */
+  run(value: unknown, path: string, report: SchemaReport, before?: Before): void {
+    const size = report.size;
+    this.check(value, path, report, before);
+    if (before && report.size > size && before.equals(value)) report.cutTo(size);
+  }
+
+  private check(value: unknown, path: string, report: SchemaReport, before: Before | undefined): void {
+    if (report.isFull) return;
+    const found = typeOf(value);
+    const { props, types, format } = this;
+    if (found === NULL) {
+      if (types.length > 0 && !props.nullable) report.add(wrongType(path, types.join(","), "null"));
+      else report.matches++;
+      this.checkEnum(value, path, report);
+      return;
+    }
+    if (types.length > 0 || format) {
+      this.checkType(value, found, path, report);
+      report.matches++;
+    }
+    if (this.hasAlternatives) checkAlternatives(props, value, path, report);
+    report.matches += 2;
+    if (found === TEXT) {
+      this.checkText(value as string, path, report);
+      report.matches++;
+      if (this.formatTest) {
+        if (!this.formatTest(value as string)) report.add(wrongType(path, format, value as string));
+        report.matches++;
+      }
+    } else if (found === INTEGER || found === FLOAT) {
+      const number = value instanceof NumberText ? value.value : (value as number | bigint);
+      checkNumber(number, this.numberRules, path, report);
+      report.matches += 2;
+    } else if (Array.isArray(value)) {
+      this.checkList(value, path, report, before);
+      report.matches += 2;
+    }
+    this.checkEnum(value, path, report);
+    report.matches++;
+    if (isMap(value)) {
+      this.checkObject(value, path, report, before);
+      report.matches++;
+    }
+    report.matches++;
+  }
+
+  private checkType(value: unknown, [type, foundFormat]: ValueFormat, path: string, report: SchemaReport): void {
+    const { types, format } = this;
+    const numeric = types.includes("number") || types.includes("integer");
+    const fits =
+      types.includes(type) ||
+      (type === "integer" && types.includes("number")) ||
+      (type === "number" && types.includes("integer") && isNearlyInteger(Number(value instanceof NumberText ? value.value : value)));
+    const formatted = type === "string" || type === "array";
+    if (format && !formatted && !fits && foundFormat !== format) report.add(wrongType(path, format, foundFormat));
+    // for strings with a format, the format check reports the error
+    else if (!fits && !(format && formatted && !numeric)) report.add(wrongType(path, types.join(","), type));
+    else report.matches++;
+  }
+
+  /** Only the first finding is reported. */
+  private checkText(text: string, path: string, report: SchemaReport): void {
+    const { maxLength, minLength, pattern } = this.props;
+    if (maxLength !== undefined && text.length > maxLength && runes(text) > maxLength) report.add(tooLongText(path, maxLength));
+    else if (minLength !== undefined && runes(text) < minLength) report.add(should(path, text, `be at least ${minLength} chars long`));
+    else if (pattern) {
+      const fault = validatePattern(pattern, text);
+      if (fault !== undefined) report.add(should(path, text, `match '${pattern}${fault}'`));
+    }
+  }
+
+  private checkEnum(value: unknown, path: string, report: SchemaReport): void {
+    if (this.enumTest && !this.enumTest(value)) report.add(notInEnum(path, value, this.props.enum ?? []));
+  }
+
+  private checkList(list: readonly unknown[], path: string, report: SchemaReport, before: Before | undefined): void {
+    const { minItems, maxItems } = this.props;
+    const items = itemsOf(this.props);
+    if (items) {
+      const validator = validatorOf(items);
+      for (let i = 0; i < list.length; i++) validator.run(list[i], `${path}[${i}]`, report, before?.item(list[i]));
+    }
+    if (minItems !== undefined && list.length < minItems) report.add(should(path, list.length, `have at least ${minItems} items`));
+    if (maxItems !== undefined && list.length > maxItems) report.add(tooManyItems(path, list.length, maxItems));
+  }
+
+  private checkObject(object: JsonMap, path: string, report: SchemaReport, before: Before | undefined): void {
+    const { minProperties, maxProperties, properties, required } = this.props;
+    if (minProperties !== undefined || maxProperties !== undefined) {
+      const size = Object.values(object).filter((item) => item !== undefined).length;
+      if (minProperties !== undefined && size < minProperties) report.add(should(path, size, `have at least ${minProperties} properties`));
+      if (maxProperties !== undefined && size > maxProperties) report.add(tooManyProperties(path, size, maxProperties));
+    }
+    if (this.props.additionalProperties === false) for (const key in object) if (has(object, key) && !child(properties, key)) report.add(notAllowed(path, key));
+    // an object's own apiVersion and kind never count as unchanged
+    const earlier = (key: string): Before | undefined => (path === "" && (key === "kind" || key === "apiVersion") ? undefined : before?.field(object, key));
+    const values = valuesOf(this.props);
+    if (values) {
+      const validator = validatorOf(values);
+      for (const key in object) if (has(object, key) && !child(properties, key)) validator.run(object[key], `${path}.${key}`, report, earlier(key));
+    }
+    for (const key of this.properties) {
+      if (!has(object, key)) continue;
+      validatorOf(child(properties, key) as JSONSchemaProps).run(object[key], path ? `${path}.${key}` : key, report, earlier(key));
+    }
+    for (const key of required ?? []) if (!has(object, key)) report.add(missing(`${path}.${key}`));
+  }
+}
+
+/** Go's error for a pattern that it cannot compile: definitions accept such patterns. */
+function validatePattern(pattern: string, text: string): string | undefined {
+  try {
+    return goRegExp(pattern).test(text) ? undefined : "";
+  } catch (error) {
+    if (error instanceof RegExpError) return `, but pattern is invalid: ${error.message}`;
+    throw error;
+  }
+}
+
+/** The number of characters, as Go counts them. */
+function runes(text: string): number {
+  let count = text.length;
+  for (let i = 1; i < text.length; i++) if ((text.charCodeAt(i) & 0xfc00) === 0xdc00 && (text.charCodeAt(i - 1) & 0xfc00) === 0xd800) count--;
+  return count;
+}
+
+export const validatorOf = compiled((schema: JSONSchemaProps) => new SchemaValidator(schema));

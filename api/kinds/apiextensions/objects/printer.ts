@@ -1,0 +1,53 @@
+/** Printer columns of custom kinds. Source: apiextensions-apiserver pkg/registry/customresource/tableconvertor. */
+import type { TableColumn, PrintContext, Printer } from "../../kind.js";
+import { AGE_COLUMN, NAME_COLUMN, printer, translateTimestampSince } from "../../printing.js";
+import type { CustomResourceColumnDefinition } from "../../schema/api/apiextensions.v1.js";
+import { canonicalTime, TimeError } from "../../time.js";
+import { keyText } from "./go-text.js";
+import { jsonPath, printed } from "./jsonpath.js";
+import { toInt64 } from "./openapi/numbers.js";
+
+type TableCell = string | number | boolean | null;
+
+/** The column of a definition that names none. Source: getColumnsForVersion. */
+const AGE: CustomResourceColumnDefinition = { name: "Age", type: "date", description: AGE_COLUMN.description, jsonPath: ".metadata.creationTimestamp" };
+
+export function customPrinter(definitions: readonly CustomResourceColumnDefinition[] | undefined): Printer {
+  const columns: TableColumn[] = [NAME_COLUMN];
+  const cells: ((object: object, ctx: PrintContext) => TableCell)[] = [];
+  for (const { name, type, format, priority, description, jsonPath: text } of definitions?.length ? definitions : [AGE]) {
+    const path = jsonPath(text);
+    // columns after a path that cannot be read are not shown
+    if (!path) break;
+    columns.push({
+      name,
+      type: type as TableColumn["type"],
+      ...(format ? { format } : {}),
+      ...(priority ? { priority } : {}),
+      description: description || `Custom resource definition column (in JSONPath format): ${text}`,
+    });
+    cells.push((object, ctx) => {
+      const [value] = path(object);
+      return value === undefined ? null : cellOf(value, type, ctx);
+    });
+  }
+  return printer(columns, (object, ctx) => [object.metadata.name ?? "", ...cells.map((cell) => cell(object, ctx))]);
+}
+
+/** Only the first value is shown. String columns show every value, other columns only values of their type. */
+function cellOf(value: unknown, type: string, ctx: PrintContext): TableCell {
+  if (type === "string") return typeof value === "object" && value !== null ? keyText(value) : printed(value);
+  if (typeof value === "number" || typeof value === "bigint") return type === "integer" ? Number(toInt64(value)) : type === "number" ? Number(value) : null;
+  if (typeof value === "boolean") return type === "boolean" ? value : null;
+  return type === "date" && typeof value === "string" ? ageOf(value, ctx) : null;
+}
+
+function ageOf(text: string, { now }: PrintContext): string {
+  if (text === "" || text === "null") return "<unknown>";
+  try {
+    return translateTimestampSince(now, canonicalTime(text));
+  } catch (error) {
+    if (error instanceof TimeError) return "<invalid>";
+    throw error;
+  }
+}

@@ -1,0 +1,20 @@
+import type { FieldError } from "../../../machinery/field.js";
+import type { KubeObject } from "../../object.js";
+import { hasRules, validateRules } from "../rules/index.js";
+import type { Structural } from "../structural.js";
+
+/** Broken rules that were tolerated when an object was validated; the client gets them as warnings. */
+const forgiven = new WeakMap<KubeObject, readonly string[]>();
+
+/** The CEL rules of a schema, as a validation of objects; undefined where it has none. */
+export const rulesOf = (schema: Structural): ((object: KubeObject, old?: KubeObject) => readonly FieldError[]) | undefined =>
+  hasRules(schema)
+    ? (object, old) => {
+        const { errors, warnings } = validateRules(schema, object, old);
+        if (warnings.length > 0) forgiven.set(object, warnings);
+        return errors;
+      }
+    : undefined;
+
+/** Rules that an object breaks as it did before the update. Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go. */
+export const forgivenRules = (object: KubeObject): readonly string[] => forgiven.get(object) ?? [];

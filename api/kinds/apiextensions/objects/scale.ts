@@ -1,0 +1,51 @@
+/** The fields of a custom object that `/scale` shows. Sources: apiextensions-apiserver pkg/registry/customresource/{etcd,validator}.go. */
+import { type FieldError, invalid } from "../../../machinery/field.js";
+import { goPlain, goTypeOf, isInt } from "../../go-fmt.js";
+import type { CustomResourceSubresourceScale } from "../../schema/api/apiextensions.v1.js";
+import { has, isMap, type JsonMap } from "./values.js";
+
+/** `.spec.replicas` in its parts. */
+export const partsOf = (path: string): string[] => path.replace(/^\./, "").split(".");
+
+/** A value below an object, or why there can be none, with the message of apimachinery's accessors. */
+type Nested = { readonly value: unknown } | { readonly fault: string };
+
+function nested(object: JsonMap, path: string, type: "int64" | "string"): Nested {
+  const parts = partsOf(path);
+  let value: unknown = object;
+  for (const [i, part] of parts.entries()) {
+    if (value === null || value === undefined) return { value: undefined };
+    if (!isMap(value)) return { fault: wrong(parts.slice(0, i + 1), value, "map[string]interface{}") };
+    if (!has(value, part)) return { value: undefined };
+    value = value[part];
+  }
+  const fits = type === "string" ? typeof value === "string" : isInt(value);
+  return fits ? { value } : { fault: wrong(parts, value, type) };
+}
+
+const wrong = (parts: readonly string[], value: unknown, type: string): string =>
+  `.${parts.join(".")} accessor error: ${goPlain(value)} is of the type ${goTypeOf(value) ?? "<nil>"}, expected ${type}`;
+
+export const nestedNumber = (object: JsonMap, path: string): Nested => nested(object, path, "int64");
+export const nestedText = (object: JsonMap, path: string): Nested => nested(object, path, "string");
+
+function validateReplicas(object: JsonMap, path: string): FieldError[] {
+  const found = nestedNumber(object, path);
+  if ("fault" in found) return [invalid(path, 0, found.fault)];
+  const replicas = (found.value ?? 0) as number | bigint;
+  if (replicas < 0) return [invalid(path, replicas, "should be a non-negative integer")];
+  return replicas > 0x7fffffff ? [invalid(path, replicas, `should be less than or equal to ${0x7fffffff}`)] : [];
+}
+
+export const validateScaleSpec = (object: JsonMap, scale: CustomResourceSubresourceScale | undefined): FieldError[] =>
+  scale ? validateReplicas(object, scale.specReplicasPath) : [];
+
+export function validateScaleStatus(object: JsonMap, scale: CustomResourceSubresourceScale | undefined): FieldError[] {
+  if (!scale) return [];
+  const errors = validateReplicas(object, scale.statusReplicasPath);
+  if (scale.labelSelectorPath) {
+    const selector = nestedText(object, scale.labelSelectorPath);
+    if ("fault" in selector) errors.push(invalid(scale.labelSelectorPath, "", selector.fault));
+  }
+  return errors;
+}

@@ -1,0 +1,90 @@
+/** Whether custom objects fit their schema. Sources: apiextensions-apiserver pkg/registry/customresource/{strategy,status_strategy,validator}.go. */
+import { type FieldError, type FieldErrorType, invalid } from "../../../machinery/field.js";
+import type { KubeObject } from "../../object.js";
+import type { CustomResourceSubresourceScale } from "../../schema/api/apiextensions.v1.js";
+import type { Structural } from "../structural.js";
+import { validateEmbedded } from "./embedded.js";
+import { validateListTypes } from "./list-type.js";
+import { Before } from "./openapi/correlation.js";
+import { SchemaReport } from "./openapi/report.js";
+import { validatorOf } from "./openapi/validator.js";
+import { fieldError } from "./openapi/words.js";
+import { validateScaleSpec, validateScaleStatus } from "./scale.js";
+
+/** The rules for objects of one version of a definition. */
+export interface ObjectRules {
+  readonly schema: Structural;
+  readonly scale?: CustomResourceSubresourceScale;
+  /** The schema's CEL rules, if it has any. They run only on objects whose types and sizes are right. */
+  readonly validateRules?: (object: KubeObject, old?: KubeObject) => readonly FieldError[];
+}
+
+/** Findings on a new object, except for its metadata, whose findings are given. */
+export function validateObject(rules: ObjectRules, object: KubeObject, found: readonly FieldError[] = []): FieldError[] {
+  const { schema, scale } = rules;
+  const errors = [
+    ...validateSchema(object, schema),
+    ...validateScaleSpec(object, scale),
+    ...validateScaleStatus(object, scale),
+    ...validateEmbedded(object, schema),
+    ...validateListTypes(object, schema),
+  ];
+  return withRules(errors, rules, found, object);
+}
+
+/** Findings on a changed object. Errors in unchanged values are tolerated. */
+export function validateObjectUpdate(rules: ObjectRules, object: KubeObject, old: KubeObject, found: readonly FieldError[] = []): FieldError[] {
+  const { schema, scale } = rules;
+  const errors = [
+    ...validateSchema(object, schema, old),
+    ...validateScaleSpec(object, scale),
+    ...validateScaleStatus(object, scale),
+    ...validateEmbedded(object, schema),
+    ...newlyRepeated(object, old, schema),
+  ];
+  return withRules(errors, rules, found, object, old);
+}
+
+/** Findings on a change through `/status`: only the status is validated with the schema. */
+export function validateStatusUpdate(rules: ObjectRules, object: KubeObject, old: KubeObject, found: readonly FieldError[] = []): FieldError[] {
+  const { schema, scale } = rules;
+  const status = schema.properties.get("status");
+  const errors = [
+    ...(status && object.status !== undefined ? validateSchema(object.status, status, old.status, "status") : []),
+    ...validateScaleStatus(object, scale),
+    ...newlyRepeated(object, old, schema),
+  ];
+  return withRules(errors, rules, found, object, old);
+}
+
+/** Findings of the OpenAPI schema alone. `base` is the path of the value in its object. */
+export function validateSchema(value: unknown, { props }: Structural, old?: unknown, base?: string): FieldError[] {
+  const report = new SchemaReport();
+  validatorOf(props).run(value, "", report, old === undefined ? undefined : new Before(old, props));
+  return report.findings.map((finding) => fieldError(finding, base));
+}
+
+/** Duplicates in lists, unless the old lists had duplicates too. */
+const newlyRepeated = (object: KubeObject, old: KubeObject, schema: Structural): FieldError[] => {
+  const errors = validateListTypes(object, schema);
+  return errors.length > 0 && validateListTypes(old, schema).length > 0 ? [] : errors;
+};
+
+/** After one of these errors, rules could see values of a wrong type or size, so they do not run. Source: hasBlockingErr. */
+const BLOCKING: ReadonlySet<FieldErrorType> = new Set([
+  "FieldValueNotSupported",
+  "FieldValueRequired",
+  "FieldValueTooLong",
+  "FieldValueTooMany",
+  "FieldValueTypeInvalid",
+]);
+
+function withRules(errors: FieldError[], { validateRules }: ObjectRules, found: readonly FieldError[], object: KubeObject, old?: KubeObject): FieldError[] {
+  if (!validateRules) return errors;
+  if ([...found, ...errors].some(({ type }) => BLOCKING.has(type)))
+    errors.push(
+      invalid("<nil>", null, "some validation rules were not checked because the object was invalid; correct the existing errors to complete validation"),
+    );
+  else return [...errors, ...validateRules(object, old)];
+  return errors;
+}

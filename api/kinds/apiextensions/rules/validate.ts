@@ -1,0 +1,207 @@
+/** Evaluates rules on objects. Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go. */
+import { trimSpace } from "../../../cel/library/strings.js";
+import type { EvaluationResult } from "../../../cel/evaluate/program.js";
+import { Optional } from "../../../cel/evaluate/optional.js";
+import type { CelValue } from "../../../cel/evaluate/values.js";
+import { duplicate, type FieldError, forbidden, invalid, invalidWithoutValue, quote, required } from "../../../machinery/field.js";
+import type { ValidationRule } from "../../schema/api/apiextensions.v1.js";
+import { byteLength } from "../../../machinery/names.js";
+import { shownValue } from "../objects/go-text.js";
+import { Before } from "../objects/openapi/correlation.js";
+import { has, isMap } from "../objects/values.js";
+import type { Structural } from "../structural.js";
+import { type RuleChecks, checksOf } from "./checks.js";
+import type { CompiledRule } from "./compile.js";
+
+/** The cost budget of all rules for one object. Source: apiserver pkg/apis/cel/config.go RuntimeCELCostBudget. */
+export const OBJECT_BUDGET = 10_000_000;
+const LONGEST_MESSAGE = 5 * 1024;
+
+export interface RuleFindings {
+  readonly errors: readonly FieldError[];
+  /** Findings on values that have not changed since they were stored: they become warnings. */
+  readonly warnings: readonly string[];
+  /** The remaining budget; negative when it was exceeded. */
+  readonly budget: number;
+}
+
+/** Thrown to end the validation early. */
+const ENOUGH = Symbol();
+
+/** The old value, if it can be found, and the old value of the nearest node above that has one. */
+interface ValueHistory {
+  readonly own?: Before;
+  readonly around?: { readonly before: Before; readonly now: unknown };
+}
+
+const NEW: ValueHistory = {};
+
+function below({ own, around }: ValueHistory, now: unknown, find: (own: Before) => Before | undefined): ValueHistory {
+  return own ? { own: find(own), around: { before: own, now } } : { around };
+}
+
+const isUnchanged = ({ own, around }: ValueHistory, now: unknown): boolean => (own ? own.equals(now) : (around?.before.equals(around.now) ?? false));
+
+const ruleErrorText = ({ rule, message }: ValidationRule): string => trimSpace(message || rule);
+const defaultMessage = (rule: ValidationRule): string => (rule.message ? trimSpace(rule.message) : `failed rule: ${ruleErrorText(rule)}`);
+
+function finding(path: string, node: Structural, value: unknown, detail: string, reason: string | undefined): FieldError {
+  const { type } = node.props;
+  const isWhole = type === "object" || type === "array";
+  switch (reason) {
+    case "FieldValueForbidden":
+      return forbidden(path, detail);
+    case "FieldValueRequired":
+      return required(path, detail);
+    case "FieldValueDuplicate":
+      return isWhole ? { type: "FieldValueDuplicate", field: path, message: "Duplicate value" } : duplicate(path, shownValue(value));
+    default:
+      return isWhole ? invalidWithoutValue(path, detail) : invalid(path, shownValue(value), detail);
+  }
+}
+
+interface JudgedValue {
+  readonly node: Structural;
+  readonly path: string;
+  readonly value: unknown;
+}
+
+class Evaluation {
+  readonly errors: FieldError[] = [];
+  readonly warnings: string[] = [];
+
+  constructor(public budget: number) {}
+
+  private stop(): never {
+    this.budget = -1;
+    throw ENOUGH;
+  }
+
+  /** Subtracts the cost of an evaluation from the budget; false when the budget is exceeded. */
+  private pay({ cost }: EvaluationResult): boolean {
+    if (cost > this.budget) return false;
+    this.budget -= cost;
+    return true;
+  }
+
+  walk(checks: RuleChecks, path: string, value: unknown, old: unknown, history: ValueHistory): void {
+    if (value === null || value === undefined) return;
+    this.judge(checks, path, value, old ?? undefined, history);
+    // Whatever stands in an `allOf` is not forgiven by itself.
+    for (const each of checks.all) this.walk(each, path, value, old, { around: history.around });
+    if (Array.isArray(value)) this.walkList(checks, path, value, old, history);
+    else if (isMap(value)) this.walkMap(checks, path, value, old, history);
+  }
+
+  private walkList({ items, node }: RuleChecks, path: string, value: readonly unknown[], old: unknown, history: ValueHistory): void {
+    if (!items) return;
+    const before = Array.isArray(old) ? new Before(old, node.props) : undefined;
+    value.forEach((item, i) => {
+      const around = below(history, value, (own) => own.item(item));
+      this.walk(items, `${path}[${i}]`, item, before?.item(item)?.value, around);
+    });
+  }
+
+  private walkMap({ additional, properties }: RuleChecks, path: string, value: Readonly<Record<string, unknown>>, old: unknown, history: ValueHistory): void {
+    const before = (key: string): unknown => (isMap(old) && has(old, key) ? old[key] : undefined);
+    const around = (key: string): ValueHistory => {
+      // Objects are converted to one version before they are compared, so apiVersion and kind say nothing about a change.
+      if (history.own && !history.around && (key === "apiVersion" || key === "kind")) return NEW;
+      return below(history, value, (own) => own.field(value, key));
+    };
+    if (additional) for (const key in value) this.walk(additional, `${path}[${key}]`, value[key], before(key), around(key));
+    for (const [key, checks] of properties) if (has(value, key)) this.walk(checks, path ? `${path}.${key}` : key, value[key], before(key), around(key));
+  }
+
+  private judge({ node, rules }: RuleChecks, path: string, value: unknown, old: unknown, history: ValueHistory): void {
+    if (!rules) return;
+    const { list, usesOld, read } = rules;
+    const field = path || "<nil>";
+    const fail = (detail: string): number => this.errors.push(invalid(field, node.props.type ?? "", detail));
+    if (this.budget <= 0) {
+      fail("validation failed due to running out of cost budget, no further validation rules will be run");
+      this.stop();
+    }
+    const self = read(value);
+    const oldSelf = usesOld && old !== undefined ? read(old) : undefined;
+    const plain: Readonly<Record<string, CelValue>> = oldSelf === undefined ? { self } : { self, oldSelf };
+    for (const compiled of list) {
+      const { rule, source } = compiled;
+      if (!rule) continue;
+      if ("error" in rule) {
+        fail(`rule compile error: ${rule.error}`);
+        continue;
+      }
+      const { optionalOldSelf = false } = source;
+      if (compiled.usesOld && old === undefined && !optionalOldSelf) continue;
+      const outcome = rule.program.run(optionalOldSelf ? { self, oldSelf: oldSelf === undefined ? Optional.none : Optional.of(oldSelf) } : plain);
+      if (!this.pay(outcome)) {
+        fail("validation failed due to running out of cost budget, no further validation rules will be run");
+        this.stop();
+      }
+      if ("error" in outcome) {
+        const { error, exceeded } = outcome;
+        if (error.startsWith("no such overload"))
+          fail(`'${error}': call arguments did not match a supported operator, function or macro signature for rule: ${ruleErrorText(source)}`);
+        else if (exceeded) {
+          fail(`'${error}': no further validation rules will be run due to call cost exceeds limit for rule: ${ruleErrorText(source)}`);
+          this.stop();
+        } else fail(`${error} evaluating rule: ${ruleErrorText(source)}`);
+      } else if (outcome.value !== true) this.report(compiled, { node, path, value }, plain, !compiled.usesOld && isUnchanged(history, value));
+    }
+  }
+
+  /** A rule that is not kept. `isOld`: it was not kept before either, and nothing has changed. */
+  private report(compiled: CompiledRule, { node, path, value }: JudgedValue, variables: Readonly<Record<string, CelValue>>, isOld: boolean): void {
+    const { source, field } = compiled;
+    const at = field === "" ? path || "<nil>" : path ? `${path}.${field}` : field;
+    const add = (error: FieldError): void => {
+      if (isOld) this.warnings.push(`${error.field}: ${error.message}`);
+      else this.errors.push(error);
+    };
+    const message = this.message(compiled, variables);
+    if (typeof message === "object") {
+      add(invalid(at, node.props.type ?? "", message.error));
+      this.stop();
+    }
+    add(finding(at, node, value, message ?? defaultMessage(source), source.reason));
+  }
+
+  /** The result of the rule's messageExpression; undefined when there is none or it fails. An exceeded budget ends the validation. */
+  private message({ message, source }: CompiledRule, variables: Readonly<Record<string, CelValue>>): string | undefined | { readonly error: string } {
+    if (!message || "error" in message) return undefined;
+    const outcome = message.program.run(variables);
+    if (!this.pay(outcome)) return { error: "messageExpression evaluation failed due to running out of cost budget, no further validation rules will be run" };
+    if ("error" in outcome) {
+      const expression = quote(source.messageExpression ?? "");
+      return outcome.exceeded
+        ? { error: `no further validation rules will be run due to call cost exceeds limit for messageExpression: ${expression}` }
+        : undefined;
+    }
+    const text = typeof outcome.value === "string" ? trimSpace(outcome.value) : "";
+    return text === "" || text.includes("\n") || byteLength(text) > LONGEST_MESSAGE ? undefined : text;
+  }
+}
+
+function judge(schema: Structural, object: unknown, old: unknown, history: ValueHistory, budget: number): RuleFindings {
+  const checks = checksOf(schema);
+  const evaluation = new Evaluation(budget);
+  if (checks) {
+    try {
+      evaluation.walk(checks, "", object, old, history);
+    } catch (e) {
+      if (e !== ENOUGH) throw e;
+    }
+  }
+  return evaluation;
+}
+
+/** Validates an object with the rules of its schema. With `old`, transition rules apply, and errors in unchanged values are tolerated. */
+export const validateRules = (schema: Structural, object: unknown, old?: unknown, budget = OBJECT_BUDGET): RuleFindings =>
+  judge(schema, object, old, old === undefined ? NEW : { own: new Before(old, schema.props) }, budget);
+
+/** Findings on a default: it must be valid as a new value, and as an unchanged one. Source: apiextensions-apiserver pkg/apiserver/schema/defaulting. */
+export function validateDefault(schema: Structural, value: unknown): readonly FieldError[] {
+  const { errors } = judge(schema, value, value, NEW, OBJECT_BUDGET);
+  return errors.length > 0 ? errors : judge(schema, value, undefined, NEW, OBJECT_BUDGET).errors;
+}

@@ -1,0 +1,176 @@
+/**
+ * JSON values as CEL values, by their schema. Most need no conversion: an object is copied only if a field that a rule uses needs one.
+ * Source: apiserver pkg/cel/common/valuesunstructured.go.
+ */
+import { ListOf } from "../../../cel/evaluate/lists.js";
+import { parseDuration, parseTimestamp } from "../../../cel/evaluate/time.js";
+import { CelError, Double, CelDuration, type PlainMap, Timestamp, type CelValue } from "../../../cel/evaluate/values.js";
+import { ExactEntries, NumberText, RawText } from "../../../machinery/exact.js";
+import { int64 } from "../../../machinery/int64.js";
+import type { Structural } from "../structural.js";
+import { withObjectMeta } from "./metadata.js";
+import { isEmbedded } from "./types.js";
+import { type Use, WHOLE } from "./uses.js";
+
+/** A CEL value; an error stands for a value that cannot be converted, until an expression uses it. */
+type ValueReader = (value: CelValue) => CelValue | CelError;
+
+const DAY = 86_400_000_000_000n;
+const UNITS: readonly (readonly [names: readonly string[], ns: bigint])[] = [
+  [["ns", "nano"], 1n],
+  [["us", "µs", "micro"], 1000n],
+  [["ms", "milli"], 1_000_000n],
+  [["s", "sec"], 1_000_000_000n],
+  [["m", "min"], 60_000_000_000n],
+  [["h", "hr", "hour"], 3_600_000_000_000n],
+  [["d", "day"], DAY],
+  [["w", "wk", "week"], 7n * DAY],
+];
+
+/** Go's durations, and those of Scala. Source: kube-openapi pkg/validation/strfmt/duration.go. */
+function duration(text: string): CelValue | CelError {
+  let ns = parseDuration(text);
+  if (ns === undefined)
+    for (const [, count = "", unit = ""] of text.matchAll(/(\d+)[\t\n\f\r ]*([A-Za-z\u00b5]+)/g)) {
+      const word = unit.toLowerCase();
+      for (const [names, size] of UNITS)
+        if (names.includes(word) || word.startsWith(names[names.length - 1] as string)) ns = BigInt.asIntN(64, (ns ?? 0n) + BigInt(count) * size);
+    }
+  return ns === undefined ? new CelError(`Invalid duration ${text}: unable to parse ${text} as duration`) : new CelDuration(ns);
+}
+
+function timestamp(text: string): CelValue | CelError {
+  const time = parseTimestamp(text) ?? parseTimestamp(`${text}Z`);
+  return time ? new Timestamp(time.ns, time.offset) : new CelError(`Invalid date-time formatted string ${text}`);
+}
+
+function date(text: string): CelValue | CelError {
+  const time = parseTimestamp(`${text}T00:00:00Z`);
+  return time ? new Timestamp(time.ns) : new CelError(`Invalid date formatted string ${text}`);
+}
+
+const onText =
+  (read: (text: string) => CelValue | CelError): ValueReader =>
+  (value) =>
+    typeof value === "string" ? read(value) : value;
+
+const FORMATS: Readonly<Record<string, ValueReader>> = {
+  duration: onText(duration),
+  date: onText(date),
+  "date-time": onText(timestamp),
+  byte: onText((text) => Buffer.from(text, "base64")),
+};
+
+const number: ValueReader = (value) => (typeof value === "number" || typeof value === "bigint" ? new Double(Number(value)) : value);
+
+/** Null fields count as absent. */
+const unlessNull =
+  (read: ValueReader | undefined): ((value: CelValue) => CelValue | CelError | undefined) =>
+  (value) =>
+    value === null ? undefined : read ? read(value) : value;
+
+function objectReader(node: Structural, use: Use, exact: boolean): ValueReader | undefined {
+  const parts: [string, (value: CelValue) => CelValue | CelError | undefined][] = [];
+  for (const [name, property] of node.properties) {
+    const part = use.whole ? WHOLE : use.fields.get(name);
+    const read = part && reader(property, part, exact);
+    if (part && (read || property.props.nullable)) parts.push([name, unlessNull(read)]);
+  }
+  if (parts.length === 0) return undefined;
+  return (value) => {
+    if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+    let copy: Record<string, unknown> | undefined;
+    for (const [name, read] of parts) {
+      const before = (value as PlainMap)[name];
+      if (before === undefined) continue;
+      const after = read(before);
+      if (after === before) continue;
+      copy ??= { ...(value as PlainMap) };
+      copy[name] = after;
+    }
+    return (copy as PlainMap | undefined) ?? value;
+  };
+}
+
+function mapReader(values: Structural, exact: boolean): ValueReader | undefined {
+  const read = reader(values, WHOLE, exact);
+  if (!read) return undefined;
+  return (value) =>
+    typeof value === "object" && value !== null && !Array.isArray(value)
+      ? (Object.fromEntries(Object.entries(value as PlainMap).map(([key, each]) => [key, read(each)])) as PlainMap)
+      : value;
+}
+
+/** What identifies the elements of a list; undefined when their order counts. */
+function identityOf({ props }: Structural): ((element: CelValue) => unknown) | undefined {
+  const type = props["x-kubernetes-list-type"];
+  if (type === "set") return (element) => element;
+  if (type !== "map") return undefined;
+  const keys = props["x-kubernetes-list-map-keys"] ?? [];
+  const [first = ""] = keys;
+  const part = (element: CelValue, key: string): unknown => (typeof element === "object" && element !== null ? (element as PlainMap)[key] : undefined);
+  if (keys.length === 1) return (element) => part(element, first);
+  return (element) => keys.map((key) => `${typeof part(element, key)} ${part(element, key)}`).join("\0");
+}
+
+function listReader(node: Structural, exact: boolean): ValueReader | undefined {
+  const read = node.items && reader(node.items, WHOLE, exact);
+  const identity = exact ? identityOf(node) : undefined;
+  if (!read && !identity) return undefined;
+  return (value) => {
+    if (!Array.isArray(value)) return value;
+    const elements = read ? (value.map(read) as CelValue[]) : value;
+    return identity ? ListOf.make(elements, identity) : elements;
+  };
+}
+
+/**
+ * Converts values of a node; undefined when they need no conversion. With `exact`, lists remember that they are sets or maps, which matters to rules that
+ * compare or add them.
+ */
+export function reader(schema: Structural, use: Use, exact: boolean, isResource = isEmbedded(schema)): ValueReader | undefined {
+  const { props } = schema;
+  if (props["x-kubernetes-int-or-string"]) return undefined;
+  switch (props.type) {
+    case "object":
+      if (typeof schema.additional === "object") return mapReader(schema.additional, exact);
+      return objectReader(isResource ? withObjectMeta(schema) : schema, use, exact);
+    case "array":
+      return listReader(schema, exact);
+    case "string":
+      return props.format === undefined || !Object.hasOwn(FORMATS, props.format) ? undefined : FORMATS[props.format];
+    case "number":
+      return number;
+    default:
+      return undefined;
+  }
+}
+
+const isOdd = (value: unknown): boolean => value instanceof NumberText || value instanceof ExactEntries || value instanceof RawText;
+
+/** Whether a value has parts that JSON.parse would not make. */
+function hasOdd(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return false;
+  if (Array.isArray(value)) return value.some(hasOdd);
+  if (isOdd(value)) return true;
+  for (const key in value) if (hasOdd((value as Record<string, unknown>)[key])) return true;
+  return false;
+}
+
+function plain(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map(plain);
+  if (value instanceof NumberText) return /^-?\d{1,40}$/.test(value.text) ? int64(BigInt(value.text)) : value.value;
+  if (value instanceof RawText) return JSON.parse(value.text);
+  const entries = value instanceof ExactEntries ? value.list : Object.entries(value);
+  return Object.fromEntries(entries.map(([key, each]) => [key, plain(each)]));
+}
+
+function usesOdd(value: unknown, { whole, fields }: Use): boolean {
+  if (whole || typeof value !== "object" || value === null || isOdd(value)) return hasOdd(value);
+  for (const [name, use] of fields) if (usesOdd((value as Record<string, unknown>)[name], use)) return true;
+  return false;
+}
+
+/** A value as JSON.parse would make it, except that large integers are bigints. Only the used fields are converted, and most values need no conversion. */
+export const plainValue = (value: unknown, use: Use): unknown => (usesOdd(value, use) ? plain(value) : value);

@@ -1,0 +1,50 @@
+/** ControllerRevision. Sources: pkg/registry/apps/controllerrevision, pkg/apis/apps/validation ValidateControllerRevisionCreate. */
+
+import { isRawObject } from "../../../machinery/exact.js";
+import { type FieldError, invalid, required, PrintedValue } from "../../../machinery/field.js";
+import { goJson } from "../../../machinery/go-json.js";
+import { groupOf, type Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import { builtInKind } from "../../builtin.js";
+import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+
+const validateRevision = (object: KubeObject): FieldError[] => validateNonnegative(object.revision ?? 0, "revision");
+
+function validateData(object: KubeObject): FieldError[] {
+  const { data } = object;
+  if (data === undefined || data === null) return [required("data", "data is mandatory")];
+  return isRawObject(data) ? [] : [required("data", "data must be a valid JSON object")];
+}
+
+/** `statefulset.apps/web`, as kubectl names the owner; the group is everything before the version. */
+function controllerName(object: KubeObject): string {
+  const owner = object.metadata.ownerReferences?.find((ref) => ref.controller);
+  if (!owner) return "<none>";
+  const group = groupOf(owner.apiVersion);
+  const kind = owner.kind.toLowerCase();
+  return kind === "" ? owner.name : `${kind}${group ? `.${group}` : ""}/${owner.name}`;
+}
+
+export const controllerRevision: Kind = {
+  ...builtInKind("apps/v1", "ControllerRevision"),
+  namespaced: true,
+  validate: (object) => [...validateRevision(object), ...validateData(object)],
+  validateUpdate: (object, old) => [
+    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+    ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
+    ...validateRevision(object),
+    // compared and printed as JSON text
+    ...(goJson(object.data) === goJson(old.data) ? [] : [invalid("data", new PrintedValue(goJson(object.data ?? null)), FIELD_IS_IMMUTABLE)]),
+  ],
+  generation: "none",
+  printer: objectPrinter(
+    [
+      column("Controller", "string", "Controller of the object"),
+      column("Revision", "string", "Revision indicates the revision of the state represented by Data."),
+      AGE_COLUMN,
+    ],
+    (object) => [controllerName(object), object.revision ?? 0],
+  ),
+};

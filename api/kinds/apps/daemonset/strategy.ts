@@ -1,0 +1,46 @@
+/** Source: pkg/registry/apps/daemonset strategy.go; the annotation is where apps/v1 keeps the internal templateGeneration (conversion.go). */
+
+import { dropDisabledTemplateFields, templateEqual, workloadSpecEqual } from "../../core/podtemplate/workload.js";
+import { type Int64, parseInt64, successor } from "../../../machinery/int64.js";
+import type { KubeObject } from "../../object.js";
+import { keepStatus } from "../../status.js";
+import { validateInt64 } from "../../validation/numbers.js";
+
+export const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
+
+/** `conversionError` already refused values that Go's ParseInt would not accept. */
+const templateGeneration = (object: KubeObject): Int64 => parseInt64(object.metadata.annotations?.[TEMPLATE_GENERATION] ?? "") ?? 0;
+
+export function conversionError(object: KubeObject): string | undefined {
+  const text = object.metadata.annotations?.[TEMPLATE_GENERATION];
+  return text === undefined ? undefined : validateInt64(text);
+}
+
+/** The internal type always has the number, so a stored object always has the annotation. */
+export const defaultTemplateGeneration = (object: KubeObject): void => setTemplateGeneration(object, templateGeneration(object));
+
+function setTemplateGeneration(object: KubeObject, n: Int64): void {
+  object.metadata.annotations = { ...object.metadata.annotations, [TEMPLATE_GENERATION]: String(n) };
+}
+
+export function prepareForCreate(object: KubeObject): void {
+  object.metadata.generation = 1;
+  object.status = { currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0 };
+  const generation = templateGeneration(object);
+  setTemplateGeneration(object, generation < 1 ? 1 : generation);
+  dropDisabledTemplateFields(object.spec?.template);
+}
+
+/** Clients cannot change the template generation: it counts changes of the template. */
+export function prepareForUpdate(object: KubeObject, old: KubeObject): void {
+  keepStatus(object, old);
+  dropDisabledTemplateFields(object.spec?.template, old.spec?.template);
+  const changed = !templateEqual(object.spec?.template, old.spec?.template);
+  setTemplateGeneration(object, changed ? successor(templateGeneration(old)) : templateGeneration(old));
+}
+
+export const generationMoves = (object: KubeObject, old: KubeObject): boolean => !workloadSpecEqual(object, old);
+
+export const templateChanged = (object: KubeObject, old: KubeObject): boolean => templateGeneration(object) !== templateGeneration(old);
+
+export const prepareStatusForUpdate = (object: KubeObject, old: KubeObject): void => setTemplateGeneration(object, templateGeneration(old));

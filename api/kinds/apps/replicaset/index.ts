@@ -1,0 +1,71 @@
+/** ReplicaSet. Sources: pkg/registry/apps/replicaset, pkg/apis/apps/validation ValidateReplicaSet, pkg/apis/apps/v1 SetDefaults_ReplicaSet. */
+import { defaultPodTemplate } from "../../core/pod/defaults.js";
+import { podTemplateWarnings } from "../../core/pod/warnings.js";
+import {
+  workloadWarnings,
+  templateOptions,
+  validateImmutableSelector,
+  validateReplicaCounters,
+  validateReplicaTemplate,
+  workloadStrategy,
+} from "../../core/podtemplate/workload.js";
+import type { FieldError } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { builtInKind } from "../../builtin.js";
+import { statusView } from "../../status.js";
+import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
+import { validateCounters } from "../../validation/numbers.js";
+import { validateReplicaSelector } from "../deployment/validate.js";
+import { workloadScale } from "../scale.js";
+import { replicaSetPrinter } from "./printer.js";
+
+function defaults(object: KubeObject): void {
+  object.spec ??= {};
+  object.spec.replicas ??= 1;
+  object.spec.template ??= {};
+  defaultPodTemplate(object.spec.template);
+}
+
+function validate(object: KubeObject, old?: KubeObject): FieldError[] {
+  const { spec } = object;
+  const [selectorErrors, selector] = validateReplicaSelector(spec.selector, "spec.selector");
+  return [
+    ...validateNonnegative(spec.replicas ?? 0, "spec.replicas"),
+    ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
+    ...selectorErrors,
+    ...(selector ? validateReplicaTemplate(spec.template, selector, "spec.template", templateOptions(old?.spec?.template)) : []),
+  ];
+}
+
+export const replicaSet: Kind = {
+  ...builtInKind("apps/v1", "ReplicaSet"),
+  shortNames: ["rs"],
+  categories: ["all"],
+  namespaced: true,
+  defaults,
+  ...workloadStrategy({ replicas: 0 }),
+  validate: (object) => validate(object),
+  validateUpdate: (object, old) => [
+    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+    ...validate(object, old),
+    ...validateImmutableSelector(object, old),
+  ],
+  warnings: (object, old) => workloadWarnings(object, old, () => podTemplateWarnings(object.spec?.template, "spec.template")),
+  status: statusView({
+    validateUpdate: (object, old) => [
+      ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+      ...validateCounters(object.status ?? {}, [
+        "replicas",
+        "fullyLabeledReplicas",
+        "readyReplicas",
+        "availableReplicas",
+        "observedGeneration",
+        "terminatingReplicas",
+      ]),
+      ...validateReplicaCounters(object.status ?? {}, ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"], "readyReplicas"),
+    ],
+  }),
+  scale: workloadScale,
+  printer: replicaSetPrinter,
+};

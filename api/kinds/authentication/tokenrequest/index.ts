@@ -1,0 +1,30 @@
+/** TokenRequest: the body of a POST to `serviceaccounts/NAME/token`. Sources: pkg/apis/authentication/{v1/defaults.go,validation}. */
+import { type FieldError, invalid } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import type { TokenRequestSpec } from "../../schema/api/authentication.v1.js";
+import { builtIn } from "../../schema/schema.js";
+
+const HOUR = 3600;
+const SHORTEST = 600;
+const LONGEST = 2 ** 32;
+
+/** It has no path of its own: it is a subresource of service accounts. */
+export const tokenRequest: Kind = {
+  group: "authentication.k8s.io",
+  version: "v1",
+  kind: "TokenRequest",
+  resource: "serviceaccounts",
+  singular: "serviceaccount",
+  namespaced: true,
+  verbs: ["create"],
+  schema: builtIn("io.k8s.api.authentication.v1.TokenRequest"),
+  defaults(object) {
+    object.spec = { ...object.spec, expirationSeconds: object.spec?.expirationSeconds ?? HOUR };
+  },
+  validate(object): FieldError[] {
+    const { expirationSeconds = 0 } = object.spec as TokenRequestSpec;
+    const wrong = (detail: string): FieldError[] => [invalid("spec.expirationSeconds", expirationSeconds, `may not specify a duration ${detail}`)];
+    if (expirationSeconds < SHORTEST) return wrong("less than 10 minutes");
+    return expirationSeconds > LONGEST ? wrong("larger than 2^32 seconds") : [];
+  },
+};

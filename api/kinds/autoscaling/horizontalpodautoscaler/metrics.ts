@@ -1,0 +1,133 @@
+/**
+ * Metrics as autoscaling/v1 has them in annotations, and as v2 has them in its fields: specs have `target…`, statuses `current…`, otherwise both are alike. The
+ * order of fields is that of Go's structs, as in the annotation's text. Source: pkg/apis/autoscaling/v1/conversion.go.
+ */
+import { isZeroQuantity } from "../../../machinery/quantity.js";
+import type { JsonObjectReader } from "./reader.js";
+
+/** A metric in either form: both are plain JSON trees here. */
+// biome-ignore lint/suspicious/noExplicitAny: two trees of the same leaves
+export type MetricTree = any;
+
+const reference = (ref: MetricTree): MetricTree => ({ kind: ref?.kind ?? "", name: ref?.name ?? "", apiVersion: ref?.apiVersion || undefined });
+
+/** An empty selector is dropped, as Go omits nil pointers. */
+const identifier = (name: string | undefined, selector: MetricTree): MetricTree => ({ name: name ?? "", selector: selector ?? undefined });
+
+/** A metric of v2 as v1 has it. `side` is "target" for specs, "current" for statuses, which have all their values. */
+function toV1(metric: MetricTree, side: "target" | "current"): MetricTree {
+  const { object, pods, resource, containerResource, external } = metric;
+  const missing = side === "current" ? "0" : undefined;
+  const utilization = (source: MetricTree): MetricTree => ({
+    [`${side}AverageUtilization`]: source[side]?.averageUtilization ?? undefined,
+    [`${side}AverageValue`]: source[side]?.averageValue ?? missing,
+  });
+  return {
+    type: metric.type ?? "",
+    object: object && {
+      target: reference(object.describedObject),
+      metricName: object.metric?.name ?? "",
+      [`${side}Value`]: object[side]?.value ?? "0",
+      selector: object.metric?.selector ?? undefined,
+      averageValue: object[side]?.averageValue ?? undefined,
+    },
+    pods: pods && {
+      metricName: pods.metric?.name ?? "",
+      [`${side}AverageValue`]: pods[side]?.averageValue ?? "0",
+      selector: pods.metric?.selector ?? undefined,
+    },
+    resource: resource && { name: resource.name ?? "", ...utilization(resource) },
+    containerResource: containerResource && {
+      name: containerResource.name ?? "",
+      ...utilization(containerResource),
+      container: containerResource.container ?? "",
+    },
+    external: external && {
+      metricName: external.metric?.name ?? "",
+      metricSelector: external.metric?.selector ?? undefined,
+      [`${side}Value`]: external[side]?.value ?? missing,
+      [`${side}AverageValue`]: external[side]?.averageValue ?? undefined,
+    },
+  };
+}
+
+export const specToV1 = (metric: MetricTree): MetricTree => toV1(metric, "target");
+export const statusToV1 = (metric: MetricTree): MetricTree => toV1(metric, "current");
+
+const readReference = (r: JsonObjectReader | undefined): MetricTree => ({
+  kind: r?.text("kind") ?? "",
+  name: r?.text("name") ?? "",
+  apiVersion: r?.text("apiVersion"),
+});
+
+/** A v1 MetricSpec from an annotation. The reader throws on values of the wrong type. */
+export function specFromV1(r: JsonObjectReader): MetricTree {
+  const utilization = (s: JsonObjectReader): MetricTree => {
+    const averageUtilization = s.int("targetAverageUtilization");
+    const type = averageUtilization === undefined ? "AverageValue" : "Utilization";
+    return { type, averageValue: s.quantity("targetAverageValue"), averageUtilization };
+  };
+  const object = r.object("object");
+  const pods = r.object("pods");
+  const resource = r.object("resource");
+  const container = r.object("containerResource");
+  const external = r.object("external");
+  const value = object?.quantity("targetValue") ?? "0";
+  const average = object?.quantity("averageValue");
+  const externalValue = external?.quantity("targetValue");
+  return {
+    type: r.text("type") ?? "",
+    object: object && {
+      describedObject: readReference(object.object("target")),
+      // v1 always has the value: a zero beside an average means none
+      target:
+        average === undefined ? { type: "Value", value } : { type: "AverageValue", value: isZeroQuantity(value) ? undefined : value, averageValue: average },
+      metric: identifier(object.text("metricName"), object.selector("selector")),
+    },
+    pods: pods && {
+      metric: identifier(pods.text("metricName"), pods.selector("selector")),
+      target: { type: "AverageValue", averageValue: pods.quantity("targetAverageValue") ?? "0" },
+    },
+    resource: resource && { name: resource.text("name") ?? "", target: utilization(resource) },
+    containerResource: container && { name: container.text("name") ?? "", target: utilization(container), container: container.text("container") ?? "" },
+    external: external && {
+      metric: identifier(external.text("metricName"), external.selector("metricSelector")),
+      target: {
+        type: externalValue === undefined ? "AverageValue" : "Value",
+        value: externalValue,
+        averageValue: external.quantity("targetAverageValue"),
+      },
+    },
+  };
+}
+
+/** A v1 MetricStatus from an annotation. */
+export function statusFromV1(r: JsonObjectReader): MetricTree {
+  const utilization = (s: JsonObjectReader): MetricTree => ({
+    averageValue: s.quantity("currentAverageValue") ?? "0",
+    averageUtilization: s.int("currentAverageUtilization"),
+  });
+  const object = r.object("object");
+  const pods = r.object("pods");
+  const resource = r.object("resource");
+  const container = r.object("containerResource");
+  const external = r.object("external");
+  return {
+    type: r.text("type") ?? "",
+    object: object && {
+      metric: identifier(object.text("metricName"), object.selector("selector")),
+      current: { value: object.quantity("currentValue") ?? "0", averageValue: object.quantity("averageValue") },
+      describedObject: readReference(object.object("target")),
+    },
+    pods: pods && {
+      metric: identifier(pods.text("metricName"), pods.selector("selector")),
+      current: { averageValue: pods.quantity("currentAverageValue") ?? "0" },
+    },
+    resource: resource && { name: resource.text("name") ?? "", current: utilization(resource) },
+    containerResource: container && { name: container.text("name") ?? "", current: utilization(container), container: container.text("container") ?? "" },
+    external: external && {
+      metric: identifier(external.text("metricName"), external.selector("metricSelector")),
+      current: { value: external.quantity("currentValue") ?? "0", averageValue: external.quantity("currentAverageValue") },
+    },
+  };
+}

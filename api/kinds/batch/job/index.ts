@@ -1,0 +1,53 @@
+/** Job. Sources: pkg/registry/batch/job, api/discovery/apis__batch__v1.json. */
+
+import { podTemplateWarnings } from "../../core/pod/warnings.js";
+import { dropDisabledTemplateFields, workloadWarnings } from "../../core/podtemplate/workload.js";
+import { quote } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import type { JobSpec } from "../../schema/api/batch.v1.js";
+import { builtInKind } from "../../builtin.js";
+import { keepStatus, statusView } from "../../status.js";
+import { defaultJob } from "./defaults.js";
+import { jobPrinter } from "./printer.js";
+import { generateSelector } from "./selector.js";
+import { jobSpecEqual } from "./spec.js";
+import { validateJobStatusUpdate } from "./status.js";
+import { validateJob, validateJobUpdate } from "./validate.js";
+
+/** Source: pkg/api/job WarningsForJobSpec. `path` is the spec's. */
+export function jobSpecWarnings(spec: Partial<JobSpec> | undefined, path: string): string[] {
+  const many = spec?.completionMode === "Indexed" && (spec.completions ?? 0) > 100_000 && (spec.parallelism ?? 0) > 10_000;
+  const text =
+    "In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, Kubernetes might not be able to track completedIndexes when a big number of indexes fail";
+  return [...(many ? [`${path}: ${text}`] : []), ...podTemplateWarnings(spec?.template, `${path}.template`)];
+}
+
+export const job: Kind = {
+  ...builtInKind("batch/v1", "Job"),
+  categories: ["all"],
+  namespaced: true,
+  defaults: defaultJob,
+  prepareForCreate(object) {
+    if (!object.spec.manualSelector) generateSelector(object);
+    object.status = {};
+    object.metadata.generation = 1;
+    dropDisabledTemplateFields(object.spec.template);
+  },
+  // by now the template has its generated labels, which become the Job's own
+  readBack: defaultJob,
+  prepareForUpdate(object, old) {
+    keepStatus(object, old);
+    dropDisabledTemplateFields(object.spec?.template, old.spec?.template);
+  },
+  validate: validateJob,
+  validateUpdate: validateJobUpdate,
+  warnings: (object, old) => workloadWarnings(object, old, () => jobSpecWarnings(object.spec, "spec")),
+  generation: (object, old) => !jobSpecEqual(object.spec, old.spec),
+  defaultPropagation: "orphan",
+  deleteWarning:
+    "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning",
+  selectable: { "status.successful": (object) => String(object.status?.succeeded ?? 0) },
+  unselectable: (field) => `field label ${quote(field)} not supported for Job`,
+  status: statusView({ validateUpdate: validateJobStatusUpdate }),
+  printer: jobPrinter,
+};

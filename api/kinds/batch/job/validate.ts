@@ -1,0 +1,125 @@
+/** Source: pkg/apis/batch/validation ValidateJob, ValidateJobUpdate; pkg/registry/batch/job validationOptionsForJob. */
+import { internalEqual, showInternal } from "../../core/pod/internal.js";
+import type { PodValidationOptions } from "../../core/pod/options.js";
+import { templateEqual, templateOptions, validateImmutableSelector } from "../../core/podtemplate/workload.js";
+import { type FieldError, invalid } from "../../../machinery/field.js";
+import type { KubeObject } from "../../object.js";
+import type { JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
+import type { Container, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
+import {
+  FIELD_IS_IMMUTABLE,
+  selectorHasInvalidLabelValue,
+  validateImmutableField,
+  validateKubeObjectMeta,
+  validateKubeObjectMetaUpdate,
+  validateImmutableType,
+} from "../../validation/metadata.js";
+import { isDNS1123Label, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { isConditionTrue } from "./conditions.js";
+import { CONTROLLER_UID, JOB_NAME, validateGeneratedSelector } from "./selector.js";
+import { validateJobSpec } from "./spec.js";
+
+interface JobValidationOptions {
+  readonly pod: PodValidationOptions;
+  readonly requirePrefixedLabels: boolean;
+  /** Whether resources and scheduling fields of the template may change: the Job is suspended and runs no pods. */
+  readonly mutableTemplate: boolean;
+}
+
+function optionsFor(old?: KubeObject): JobValidationOptions {
+  const pod = templateOptions(old?.spec?.template);
+  if (!old) return { pod, requirePrefixedLabels: true, mutableTemplate: false };
+  const { status = {} as JobStatus, spec } = old;
+  const labels = spec?.template?.metadata?.labels ?? {};
+  return {
+    pod: { ...pod, allowInvalidLabelValueInSelector: pod.allowInvalidLabelValueInSelector || selectorHasInvalidLabelValue(spec?.selector) },
+    requirePrefixedLabels: JOB_NAME in labels && CONTROLLER_UID in labels,
+    mutableTemplate: spec?.suspend === true && (!status.startTime || isConditionTrue(status.conditions, "Suspended")) && (status.active ?? 0) === 0,
+  };
+}
+
+function validate(job: KubeObject, options: JobValidationOptions): FieldError[] {
+  const spec = job.spec as JobSpec;
+  const out = [...validateGeneratedSelector(job, options.requirePrefixedLabels), ...validateJobSpec(spec, "spec", options.pod)];
+  if (spec.completionMode === "Indexed" && (spec.completions ?? 0) > 0) {
+    // The controller appends the index to the hostname of each pod.
+    const { name = "" } = job.metadata;
+    const hostname = `${name}-${(spec.completions as number) - 1}`;
+    if (isDNS1123Label(hostname).length > 0) out.push(invalid("metadata.name", name, `will not able to create pod with invalid DNS label: ${hostname}`));
+  }
+  return out;
+}
+
+/** The number of completions cannot change, except together with the parallelism of an Indexed Job. */
+function validateCompletions(spec: JobSpec, old: JobSpec): FieldError[] {
+  if (spec.completionMode !== "Indexed") return validateImmutableField(spec.completions, old.completions, "spec.completions");
+  if (spec.completions === undefined || spec.completions === old.completions || spec.completions === spec.parallelism) return [];
+  return [invalid("spec.completions", spec.completions, "can only be modified in tandem with spec.parallelism")];
+}
+
+/** The stored template with the allowed changes of the new one. */
+function withNewScheduling(old: PodTemplateSpec, template: PodTemplateSpec): PodTemplateSpec {
+  const spec = template.spec as PodSpec;
+  const { affinity: oldAffinity, ...rest } = old.spec as PodSpec;
+  const { nodeAffinity: _, ...others } = oldAffinity ?? {};
+  const affinity = spec.affinity
+    ? { ...others, ...(spec.affinity.nodeAffinity ? { nodeAffinity: spec.affinity.nodeAffinity } : {}) }
+    : Object.keys(others).length > 0
+      ? others
+      : undefined;
+  return {
+    ...old,
+    metadata: { ...old.metadata, annotations: template.metadata?.annotations, labels: template.metadata?.labels } as PodTemplateSpec["metadata"],
+    spec: {
+      ...rest,
+      ...(affinity ? { affinity } : {}),
+      nodeSelector: spec.nodeSelector,
+      tolerations: spec.tolerations,
+      schedulingGates: spec.schedulingGates,
+    } as PodSpec,
+  };
+}
+
+/** The containers with the resources of the new containers that have the same name and index. */
+const withNewResources = (old: readonly Container[] | undefined, next: readonly Container[] | undefined): readonly Container[] | undefined =>
+  old?.length === next?.length ? old?.map((c, i) => (next?.[i]?.name === c.name ? { ...c, resources: next[i].resources } : c)) : old;
+
+function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean): FieldError[] {
+  if (!mutable) {
+    const { template } = spec;
+    return templateEqual(template, old.template) ? [] : [invalid("spec.template", showInternal("PodTemplateSpec", template), FIELD_IS_IMMUTABLE)];
+  }
+  const pod = spec.template.spec as PodSpec;
+  const before = withNewScheduling(old.template, spec.template).spec as PodSpec;
+  const allowed = {
+    ...before,
+    containers: withNewResources(before.containers as Container[], pod.containers as Container[]),
+    initContainers: withNewResources(before.initContainers, pod.initContainers),
+  };
+  return internalEqual("PodSpec", pod, allowed) ? [] : [invalid("spec.template.spec", showInternal("PodSpec", pod), FIELD_IS_IMMUTABLE)];
+}
+
+const immutablePolicy = (type: string, value: unknown, old: unknown, path: string): FieldError[] =>
+  internalEqual(`*${type}`, value, old) ? [] : [invalid(path, showInternal(type, value), FIELD_IS_IMMUTABLE)];
+
+export const validateJob = (job: KubeObject): FieldError[] => validate(job, optionsFor());
+
+/** Upstream validates the new object as on create, and then its spec again with the old one. */
+export function validateJobUpdate(job: KubeObject, oldJob: KubeObject): FieldError[] {
+  const options = optionsFor(oldJob);
+  const [spec, old] = [job.spec as JobSpec, oldJob.spec as JobSpec];
+  return [
+    ...validateKubeObjectMeta(job.metadata, true, nameIsDNSSubdomain),
+    ...validate(job, options),
+    ...validateKubeObjectMetaUpdate(job.metadata, oldJob.metadata),
+    ...validateJobSpec(spec, "spec", options.pod),
+    ...validateCompletions(spec, old),
+    ...validateImmutableSelector(job, oldJob),
+    ...validateTemplateUpdate(spec, old, options.mutableTemplate),
+    ...validateImmutableType(spec.completionMode, old.completionMode, "spec.completionMode"),
+    ...immutablePolicy("PodFailurePolicy", spec.podFailurePolicy, old.podFailurePolicy, "spec.podFailurePolicy"),
+    ...validateImmutableField(spec.backoffLimitPerIndex, old.backoffLimitPerIndex, "spec.backoffLimitPerIndex"),
+    ...validateImmutableField(spec.managedBy, old.managedBy, "spec.managedBy"),
+    ...immutablePolicy("SuccessPolicy", spec.successPolicy, old.successPolicy, "spec.successPolicy"),
+  ];
+}

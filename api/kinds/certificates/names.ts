@@ -1,0 +1,110 @@
+/** Alternative names of a certificate. Sources: crypto/x509 parseCSRExtensions, parseSANExtension, marshalSANs. */
+import { quote } from "../../machinery/field.js";
+import { parseURL } from "../../machinery/url.js";
+import { DerError, DerReader, type DerElement, TAG } from "./der.js";
+import { context, sequence } from "./write.js";
+
+export interface AlternativeNames {
+  readonly dns: readonly string[];
+  readonly email: readonly string[];
+  /** Each has 4 or 16 bytes. */
+  readonly ip: readonly Buffer[];
+  readonly uri: readonly string[];
+}
+
+export const ALTERNATIVE_NAMES = "2.5.29.17";
+const EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
+/** Context tags of GeneralName. */
+const TAGS = { email: 1, dns: 2, uri: 6, ip: 7 } as const;
+
+/** The value of a PKCS#10 attribute that requests extensions; other and malformed attributes are ignored. */
+function requestedBy(attribute: Buffer): Buffer | undefined {
+  try {
+    const reader = new DerReader(attribute).sequence("").reader;
+    const type = reader.oid();
+    const [first] = new DerReader(reader.expect(TAG.set, true, "").content).rest();
+    return type === EXTENSION_REQUEST ? first?.full : undefined;
+  } catch (error) {
+    if (error instanceof DerError) return undefined;
+    throw error;
+  }
+}
+
+/** The names that a request's attributes contain. Throws DerError. */
+export function readNames(attributes: readonly Buffer[]): AlternativeNames {
+  const extensions = new Map<string, Buffer>();
+  for (const attribute of attributes) {
+    const requested = requestedBy(attribute);
+    if (!requested) continue;
+    const found = new DerReader(requested)
+      .sequence("")
+      .reader.rest(TAG.sequence)
+      .map(({ content }) => {
+        const reader = new DerReader(content);
+        const type = reader.oid();
+        reader.optionalBoolean();
+        return [type, reader.octets()] as const;
+      });
+    for (const [type, value] of found) {
+      if (extensions.has(type)) throw new DerError("x509: certificate request contains duplicate requested extensions");
+      extensions.set(type, value);
+    }
+  }
+  const value = extensions.get(ALTERNATIVE_NAMES);
+  return value ? namesOf(value) : { dns: [], email: [], ip: [], uri: [] };
+}
+
+function namesOf(value: Buffer): AlternativeNames {
+  const out = { dns: [] as string[], email: [] as string[], ip: [] as Buffer[], uri: [] as string[] };
+  const names = malformedAs("x509: invalid subject alternative names", () => new DerReader(value).sequence("").reader);
+  while (!names.atEnd) {
+    const name = malformedAs("x509: invalid subject alternative name", () => names.any());
+    if (name.tag >= 0x1f) throw new DerError("x509: invalid subject alternative name");
+    if (name.class !== 2 || name.compound) continue;
+    if (name.tag === TAGS.email) out.email.push(ascii(name, "rfc822Name"));
+    if (name.tag === TAGS.dns) out.dns.push(ascii(name, "dNSName"));
+    if (name.tag === TAGS.uri) out.uri.push(uriOf(ascii(name, "uniformResourceIdentifier")));
+    if (name.tag === TAGS.ip) out.ip.push(addressOf(name.content));
+  }
+  return out;
+}
+
+function malformedAs<T>(text: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof DerError ? new DerError(text) : error;
+  }
+}
+
+function ascii({ content }: DerElement, name: string): string {
+  if (content.some((byte) => byte > 0x7f)) throw new DerError(`x509: SAN ${name} is malformed`);
+  return content.toString("latin1");
+}
+
+function addressOf(bytes: Buffer): Buffer {
+  if (bytes.length !== 4 && bytes.length !== 16) throw new DerError(`x509: cannot parse IP address of length ${bytes.length}`);
+  return bytes;
+}
+
+/** Source: domainNameValid: visible characters in labels that are not empty. */
+const DOMAIN = /^(?:[!-\-/-~]+(?:\.[!-\-/-~]+)*)?$/;
+
+function uriOf(text: string): string {
+  const url = parseURL(text);
+  const cannot = (why: string) => new DerError(`x509: cannot parse URI ${quote(text)}: ${why}`);
+  if ("error" in url) throw cannot(url.error);
+  if (!DOMAIN.test(url.host)) throw cannot("invalid domain");
+  // Go prints the scheme in lower case
+  return url.scheme + text.slice(url.scheme.length);
+}
+
+const MAPPED = Buffer.from("00000000000000000000ffff", "hex");
+
+/** The extension's value; undefined without names. IPv4 addresses always have 4 bytes. */
+export function writeNames({ dns, email, ip, uri }: AlternativeNames): Buffer | undefined {
+  const texts = (kind: "dns" | "email" | "uri", list: readonly string[]) => list.map((name) => context(TAGS[kind], Buffer.from(name, "latin1")));
+  const short = (address: Buffer): Buffer => (address.length === 16 && address.subarray(0, 12).equals(MAPPED) ? address.subarray(12) : address);
+  const all = [...texts("dns", dns), ...texts("email", email), ...ip.map((address) => context(TAGS.ip, short(address))), ...texts("uri", uri)];
+  return all.length > 0 ? sequence(all) : undefined;
+}

@@ -1,0 +1,65 @@
+/** ConfigMap. Sources: pkg/apis/core/validation ValidateConfigMap(Update), pkg/registry/core/configmap. */
+import { type FieldError, forbidden, invalid, tooLong } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import { builtInKind } from "../../builtin.js";
+import { semanticEqual } from "../../validation/equality.js";
+import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
+import { byteLength, isConfigMapKey, nameIsDNSSubdomain } from "../../../machinery/names.js";
+
+const COLUMNS = [
+  column(
+    "Data",
+    "string",
+    "Data contains the configuration data. Each key must consist of alphanumeric characters, '-', '_' or '.'. Values with non-UTF-8 byte sequences must use the BinaryData field. The keys stored in Data must not overlap with the keys in the BinaryData field, this is enforced during validation process.",
+  ),
+  AGE_COLUMN,
+];
+
+/** The maximum size of all values in one ConfigMap or Secret, in bytes. */
+export const MAX_DATA_BYTES = 1024 * 1024;
+
+const IMMUTABLE = "field is immutable when `immutable` is set";
+
+function validate(object: KubeObject): FieldError[] {
+  const out: FieldError[] = [];
+  const data: Record<string, string> = object.data ?? {};
+  const binary: Record<string, string> = object.binaryData ?? {};
+  const isBinary = object.binaryData !== undefined;
+  let size = 0;
+  for (const key of Object.keys(data)) {
+    for (const text of isConfigMapKey(key)) out.push(invalid(`data[${key}]`, key, text));
+    if (isBinary && Object.hasOwn(binary, key)) out.push(invalid(`data[${key}]`, key, "duplicate of key present in binaryData"));
+    size += byteLength(data[key] ?? "");
+  }
+  for (const [key, value] of Object.entries(binary)) {
+    for (const text of isConfigMapKey(key)) out.push(invalid(`binaryData[${key}]`, key, text));
+    size += Buffer.byteLength(value ?? "", "base64");
+  }
+  // Upstream's path is empty and means the whole object; it prints like this.
+  if (size > MAX_DATA_BYTES) out.push(tooLong("[]", MAX_DATA_BYTES));
+  return out;
+}
+
+/** The flag and the data of an immutable object cannot change. */
+export function validateImmutableData(object: KubeObject, old: KubeObject, fields: readonly string[]): FieldError[] {
+  if (old.immutable !== true) return [];
+  const out = object.immutable === true ? [] : [forbidden("immutable", IMMUTABLE)];
+  for (const field of fields) if (!semanticEqual(object[field] ?? {}, old[field] ?? {})) out.push(forbidden(field, IMMUTABLE));
+  return out;
+}
+
+export const configMap: Kind = {
+  ...builtInKind("v1", "ConfigMap"),
+  shortNames: ["cm"],
+  namespaced: true,
+  validate,
+  validateUpdate: (object, old) => [
+    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+    ...validateImmutableData(object, old, ["data", "binaryData"]),
+    ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
+    ...validate(object),
+  ],
+  printer: objectPrinter(COLUMNS, (o) => [Object.keys(o.data ?? {}).length + Object.keys(o.binaryData ?? {}).length]),
+};

@@ -1,0 +1,87 @@
+/** Event of core/v1. Sources: pkg/registry/core/event, pkg/apis/core/validation/events.go. */
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { column, NAME_COLUMN, printer, translateTimestampSince } from "../../printing.js";
+import { builtInKind } from "../../builtin.js";
+import { nameIsPathSegment } from "../../../machinery/names.js";
+import { validateLegacyEvent } from "./validate.js";
+
+const COLUMNS = [
+  column("Last Seen", "string", "The time at which the most recent occurrence of this event was recorded."),
+  column("Type", "string", "Type of this event (Normal, Warning), new types could be added in the future"),
+  column(
+    "Reason",
+    "string",
+    "This should be a short, machine understandable string that gives the reason for the transition into the object's current status.",
+  ),
+  column("Object", "string", "The object that this event is about."),
+  column(
+    "Subobject",
+    "string",
+    'If referring to a piece of an object instead of an entire object, this string should contain a valid JSON/Go field access statement, such as desiredState.manifest.containers[2]. For example, if the object reference is to a container within a pod, this would take on a value like: "spec.containers{name}" (where "name" refers to the name of the container that triggered the event) or if no container name is specified "spec.containers[2]" (container with index 2 in this pod). This syntax is chosen only to have some well-defined way of referencing a part of an object.',
+    true,
+  ),
+  column("Source", "string", "The component reporting this event. Should be a short machine understandable string.", true),
+  column("Message", "string", "A human-readable description of the status of this operation."),
+  column("First Seen", "string", "The time at which the event was first recorded. (Time of server receipt is in TypeMeta.)", true),
+  column("Count", "string", "The number of times this event has occurred.", true),
+  { ...NAME_COLUMN, priority: 1 },
+];
+
+const involved =
+  (field: string) =>
+  (o: KubeObject): string =>
+    o.involvedObject?.[field] ?? "";
+
+/** Field selectors of Events, the same in both groups. `source` falls back to the reporting controller of events.k8s.io. */
+export const EVENT_FIELDS: Kind["selectable"] = {
+  "involvedObject.kind": involved("kind"),
+  "involvedObject.namespace": involved("namespace"),
+  "involvedObject.name": involved("name"),
+  "involvedObject.uid": involved("uid"),
+  "involvedObject.apiVersion": involved("apiVersion"),
+  "involvedObject.resourceVersion": involved("resourceVersion"),
+  "involvedObject.fieldPath": involved("fieldPath"),
+  reason: (o) => o.reason ?? "",
+  reportingComponent: (o) => o.reportingComponent ?? "",
+  source: (o) => o.source?.component || (o.reportingComponent ?? ""),
+  type: (o) => o.type ?? "",
+};
+
+/** Source: pkg/printers/internalversion printEvent. */
+export const eventPrinter = printer(COLUMNS, (o, ctx) => {
+  const since = (time: string | null | undefined): string => translateTimestampSince(ctx.now, time);
+  const first = since(o.firstTimestamp || o.eventTime);
+  const last = o.series ? since(o.series.lastObservedTime) : o.lastTimestamp ? since(o.lastTimestamp) : first;
+  const count: number = o.series ? (o.series.count ?? 0) : o.count || 1;
+  const kind = String(o.involvedObject?.kind ?? "").toLowerCase();
+  const component = o.source?.component || (o.reportingComponent ?? "");
+  const host = o.source?.host || (o.reportingInstance ?? "");
+  return [
+    last,
+    o.type ?? "",
+    o.reason ?? "",
+    o.involvedObject?.name ? `${kind}/${o.involvedObject.name}` : kind,
+    o.involvedObject?.fieldPath ?? "",
+    host ? `${component}, ${host}` : component,
+    String(o.message ?? "").trim(),
+    first,
+    count,
+    o.metadata.name ?? "",
+  ];
+});
+
+export const event: Kind = {
+  ...builtInKind("v1", "Event"),
+  shortNames: ["ev"],
+  namespaced: true,
+  metadataRules: "apart",
+  // The strategy does not validate metadata: a name only has to be a valid path segment.
+  validateName: nameIsPathSegment,
+  validate: (object) => validateLegacyEvent(object, "reportingComponent"),
+  validateUpdate: (object) => validateLegacyEvent(object, "reportingComponent"),
+  allowCreateOnUpdate: true,
+  uncached: true,
+  selectable: EVENT_FIELDS,
+  printer: eventPrinter,
+};

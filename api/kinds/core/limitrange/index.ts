@@ -1,0 +1,39 @@
+/** LimitRange. Sources: pkg/registry/core/limitrange, pkg/apis/core. */
+import type { Kind } from "../../kind.js";
+import { DEFAULT_PRINTER } from "../../printing.js";
+import type { LimitRangeItem } from "../../schema/api/core.v1.js";
+import { builtInKind } from "../../builtin.js";
+import { validateKubeObjectMeta } from "../../validation/metadata.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { roundAmounts } from "../pod/resources.js";
+import { validateLimitRange } from "./validate.js";
+import type { WritableResourceList } from "../../resource-list.js";
+
+/** Missing container limits follow from the other fields: default from max, defaultRequest from default, then from min. */
+function defaultItem(item: LimitRangeItem): void {
+  for (const list of [item.max, item.min, item.default, item.defaultRequest, item.maxLimitRequestRatio]) roundAmounts(list as WritableResourceList | undefined);
+  if (item.type !== "Container") return;
+  const given: WritableResourceList = (item.default as WritableResourceList | undefined) ?? {};
+  const limits: WritableResourceList = { ...(item.max as WritableResourceList | undefined), ...given };
+  const requests: WritableResourceList = {
+    ...(item.min as WritableResourceList | undefined),
+    ...limits,
+    ...(item.defaultRequest as WritableResourceList | undefined),
+  };
+  if (Object.keys(limits).length > 0) item.default = limits;
+  if (Object.keys(requests).length > 0) item.defaultRequest = requests;
+}
+
+export const limitRange: Kind = {
+  ...builtInKind("v1", "LimitRange"),
+  shortNames: ["limits"],
+  namespaced: true,
+  defaults(object) {
+    for (const item of (object.spec?.limits ?? []) as LimitRangeItem[]) defaultItem(item);
+  },
+  namelessGetsUid: true,
+  validate: validateLimitRange,
+  validateUpdate: (object) => [...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain), ...validateLimitRange(object)],
+  allowCreateOnUpdate: true,
+  printer: DEFAULT_PRINTER,
+};

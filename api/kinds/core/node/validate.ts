@@ -1,0 +1,115 @@
+/** Source: pkg/apis/core/validation ValidateNode, ValidateNodeUpdate. */
+import { duplicate, type FieldError, forbidden, internal, invalid, quote } from "../../../machinery/field.js";
+import type { KubeObject } from "../../object.js";
+import type { NodeAddress, Taint } from "../../schema/api/core.v1.js";
+import { isIPv6String, isValidCIDRForLegacyField, parseCIDRSloppy } from "../../../machinery/ip.js";
+import { validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateLabelName } from "../../validation/metadata.js";
+import { byteLength, isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { showInternal } from "../pod/internal.js";
+import { validateAmount } from "../pod/resources.js";
+import { validateNodeAnnotations } from "./annotations.js";
+import { validateOneOf } from "../../validation/core.js";
+import { sortedAmounts } from "../../resource-list.js";
+
+const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
+const FEATURE = /^[A-Z][a-zA-Z0-9]*(\/[a-zA-Z][a-zA-Z0-9]*)*$/;
+
+/** Key and effect identify a taint. Upstream's path for taints in the spec begins with metadata by mistake. */
+function validateTaints(taints: readonly Taint[], list = "metadata.taints"): FieldError[] {
+  const seen = new Set<string>();
+  return taints.flatMap((taint, i) => {
+    const path = `${list}[${i}]`;
+    const out = validateLabelName(taint.key ?? "", `${path}.key`);
+    const value = isValidLabelValue(taint.value ?? "");
+    if (value.length > 0) out.push(invalid(`${path}.value`, taint.value, value.join(";")));
+    out.push(...validateOneOf(taint.effect, EFFECTS, `${path}.effect`));
+    const key = `${taint.effect ?? ""}/${taint.key ?? ""}`;
+    if (seen.has(key)) {
+      const found = duplicate(path, showInternal("Taint", taint));
+      out.push({ ...found, message: `${found.message}: taints must be unique by key and effect pair` });
+    }
+    seen.add(key);
+    return out;
+  });
+}
+
+function validateAmounts(object: KubeObject): FieldError[] {
+  return ["capacity", "allocatable"].flatMap((list) =>
+    sortedAmounts(object.status?.[list]).flatMap(([name, quantity]) => validateAmount(name, quantity, `status.${list}.${name}`)),
+  );
+}
+
+/** Features must be sorted, unique, and valid names. */
+function validateDeclaredFeatures(features: readonly string[]): FieldError[] {
+  const out: FieldError[] = [];
+  for (const [i, feature] of features.entries()) {
+    const path = `status.declaredFeatures[${i}]`;
+    if (byteLength(feature) > 253) out.push(invalid(path, feature, `invalid feature name ${quote(feature)}: must be no more than 253 characters`));
+    else if (!FEATURE.test(feature)) {
+      const text = `invalid feature name ${quote(feature)}: must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes`;
+      out.push(invalid(path, feature, text));
+    }
+    const next = features[i + 1];
+    if (next === undefined) continue;
+    if (next === feature) out.push(duplicate(`status.declaredFeatures[${i + 1}]`, next));
+    else if (feature > next) out.push(invalid(`status.declaredFeatures[${i + 1}]`, next, "list must be sorted alphabetically"));
+  }
+  return out;
+}
+
+const podCIDRsOf = (object: KubeObject): string[] => object.spec?.podCIDRs ?? [];
+
+export function validateNode(object: KubeObject): FieldError[] {
+  const out = [
+    ...validateNodeAnnotations(object.metadata.annotations ?? {}, validateTaints),
+    ...validateTaints(object.spec?.taints ?? []),
+    ...validateAmounts(object),
+  ];
+  const swap = object.status?.nodeInfo?.swap?.capacity;
+  if (swap !== undefined && swap <= 0) out.push(invalid("metadata.nodeSwapStatus.capacity", swap, "must be greater than zero"));
+  out.push(...validateDeclaredFeatures(object.status?.declaredFeatures ?? []));
+  const cidrs = podCIDRsOf(object);
+  for (const [i, cidr] of cidrs.entries()) out.push(...isValidCIDRForLegacyField(`spec.podCIDRs[${i}]`, cidr, true));
+  if (cidrs.length > 1) {
+    const bad = cidrs.findIndex((cidr) => !parseCIDRSloppy(cidr));
+    if (bad >= 0) {
+      const why = `invalid CIDR[${bad}]: <nil> (invalid CIDR address: ${cidrs[bad]})`;
+      out.push(internal("spec.podCIDRs", `invalid PodCIDRs. failed to check with dual stack with error:${why}`));
+    }
+    const six = cidrs.filter((cidr) => isIPv6String(cidr.split("/")[0] as string)).length;
+    if (bad >= 0 || six === 0 || six === cidrs.length || cidrs.length > 2)
+      out.push(invalid("spec.podCIDRs", cidrs, "may specify no more than one CIDR for each IP family"));
+  }
+  return out;
+}
+
+/** Validates an update; for a status update this is the whole validation. */
+export function validateNodeChange(object: KubeObject, old: KubeObject): FieldError[] {
+  const out = [
+    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+    ...validateNodeAnnotations(object.metadata.annotations ?? {}, validateTaints),
+    ...validateAmounts(object),
+    ...validateDeclaredFeatures(object.status?.declaredFeatures ?? []),
+  ];
+  const seen = new Set<string>();
+  for (const [i, entry] of ((object.status?.addresses ?? []) as NodeAddress[]).entries()) {
+    const key = `${entry.type}/${entry.address}`;
+    if (seen.has(key)) out.push(duplicate(`status.addresses[${i}]`, { Type: entry.type ?? "", Address: entry.address ?? "" }));
+    seen.add(key);
+  }
+  const before = podCIDRsOf(old);
+  const after = podCIDRsOf(object);
+  const changes = before.length === 0 ? 0 : before.length !== after.length ? 1 : before.filter((cidr, i) => cidr !== after[i]).length;
+  for (let n = 0; n < changes; n++) out.push(forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid'));
+  if (old.spec?.providerID && old.spec.providerID !== object.spec?.providerID)
+    out.push(forbidden("spec.providerID", 'node updates may not change providerID except from "" to valid'));
+  out.push(...validateTaints(object.spec?.taints ?? []));
+  if ((object.spec?.externalID ?? "") !== (old.spec?.externalID ?? "")) out.push(forbidden("spec.externalID", "may not be updated"));
+  return out;
+}
+
+export const validateNodeUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+  ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
+  ...validateNode(object),
+  ...validateNodeChange(object, old),
+];

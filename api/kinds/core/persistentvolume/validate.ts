@@ -1,0 +1,161 @@
+/** Source: pkg/apis/core/validation ValidatePersistentVolume(Update), pkg/volume/validation. */
+import { goJson } from "../../../machinery/go-json.js";
+import { posix } from "node:path";
+import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
+import type { KubeObject } from "../../object.js";
+import { canonicalQuantity, compareQuantity, int64Value } from "../../../machinery/quantity.js";
+import type { NodeSelectorTerm, PersistentVolumeSpec, VolumeNodeAffinity } from "../../schema/api/core.v1.js";
+import { validateDNS1123Subdomain } from "../../validation/core.js";
+import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateImmutableType } from "../../validation/metadata.js";
+import { isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { BETA_TO_GA } from "../../validation/node-labels.js";
+import { unifiedDiff } from "../pod/diff.js";
+import { internal, internalEqual, showInternal } from "../pod/internal.js";
+import { validateNodeSelector } from "../pod/scheduling.js";
+import { ACCESS_MODES, VOLUME_MODES } from "../storage.js";
+import { SOURCE_FIELDS, validateSources } from "./sources.js";
+
+const RECLAIM_POLICIES = ["Delete", "Recycle", "Retain"];
+const MOUNT_OPTIONS = "volume.beta.kubernetes.io/mount-options";
+/** Sources that support mount options in the old annotation. */
+const MOUNTABLE = [
+  ...["gcePersistentDisk", "awsElasticBlockStore", "glusterfs", "nfs", "rbd", "quobyte", "iscsi", "cinder", "cephfs", "azureFile"],
+  ...["vsphereVolume", "azureDisk", "photonPersistentDisk"],
+];
+
+function validateCapacity(given: Record<string, string> | undefined): FieldError[] {
+  const capacity = given ?? {};
+  const entries = Object.entries(capacity).sort(([a], [b]) => (a < b ? -1 : 1));
+  const out: FieldError[] = entries.length > 0 ? [] : [required("spec.capacity")];
+  if (capacity.storage === undefined || entries.length > 1) {
+    const shown = given ? Object.fromEntries(entries.map(([name, q]) => [name, canonicalQuantity(String(q))])) : null;
+    out.push(notSupported("spec.capacity", shown, ["storage"]));
+  }
+  for (const [name, q] of entries) {
+    const path = `spec.capacity[${name}]`;
+    const whole = int64Value(String(q), 0);
+    if (whole < 0) out.push(invalid(path, whole, "must be a valid resource quantity"));
+    if (compareQuantity(String(q), "0") <= 0) out.push(invalid(path, canonicalQuantity(String(q)), "must be greater than zero"));
+  }
+  return out;
+}
+
+const hasInvalidValues = (affinity: VolumeNodeAffinity | undefined): boolean =>
+  (affinity?.required?.nodeSelectorTerms ?? []).some((t) =>
+    (t.matchExpressions ?? []).some((e) => (e.values ?? []).some((v) => isValidLabelValue(v).length > 0)),
+  );
+
+function validateNodeAffinity(affinity: VolumeNodeAffinity | undefined, old: VolumeNodeAffinity | undefined): FieldError[] {
+  if (!affinity) return [];
+  if (!affinity.required) return [required("spec.nodeAffinity.required", "must specify required node constraints")];
+  return validateNodeSelector(affinity.required, hasInvalidValues(old), "spec.nodeAffinity.required");
+}
+
+function validateAccessModes(modes: readonly string[], path: string): FieldError[] {
+  const out: FieldError[] = modes.length > 0 ? [] : [required(path)];
+  for (const mode of modes) if (!ACCESS_MODES.includes(mode)) out.push(notSupported(path, mode, ACCESS_MODES));
+  if (modes.includes("ReadWriteOncePod") && modes.some((m) => m !== "ReadWriteOncePod" && ACCESS_MODES.includes(m)))
+    out.push(forbidden(path, "may not use ReadWriteOncePod with other access modes"));
+  return out;
+}
+
+/** Validates a volume that is inline in a VolumeAttachment: only CSI, and no fields that serve to match a claim. */
+export function validateInlineVolumeSpec(spec: Partial<PersistentVolumeSpec>, path: string): FieldError[] {
+  const inline = "in the context of inline volumes";
+  const never = (field: string): FieldError => forbidden(`${path}.${field}`, `may not be specified ${inline}`);
+  const policy = spec.persistentVolumeReclaimPolicy;
+  const mode = spec.volumeMode ?? "Filesystem";
+  return [
+    ...(spec.claimRef ? [never("claimRef")] : []),
+    ...(Object.keys(spec.capacity ?? {}).length > 0 ? [never("capacity")] : []),
+    ...(spec.csi ? [] : [required(`${path}.csi`, `has to be specified ${inline}`)]),
+    ...validateAccessModes(spec.accessModes ?? [], `${path}.accessModes`),
+    ...(policy && policy !== "Retain" ? [forbidden(`${path}.persistentVolumeReclaimPolicy`, `may only be Retain ${inline}`)] : []),
+    ...(spec.nodeAffinity ? [never("nodeAffinity")] : []),
+    // node affinity does not count here, so a local volume always lacks one
+    ...validateSources({ ...spec, nodeAffinity: undefined }, "", path),
+    ...(recyclesRoot(spec) ? [forbidden(`${path}.persistentVolumeReclaimPolicy`, RECYCLES_ROOT)] : []),
+    ...(spec.storageClassName ? [never("storageClassName")] : []),
+    ...(mode === "Filesystem" ? [] : [forbidden(`${path}.volumeMode`, `may not specify volumeMode other than Filesystem ${inline}`)]),
+  ];
+}
+
+const RECYCLES_ROOT = "may not be 'recycle' for a hostPath mount of '/'";
+const recyclesRoot = (spec: Partial<PersistentVolumeSpec>): boolean =>
+  spec.persistentVolumeReclaimPolicy === "Recycle" && spec.hostPath != null && posix.normalize(spec.hostPath.path || ".") === "/";
+
+/** `old` only relaxes rules that the stored object already breaks. */
+function validateSpec(object: KubeObject, old?: KubeObject): FieldError[] {
+  const spec = object.spec ?? {};
+  const out = validateAccessModes(spec.accessModes ?? [], "spec.accessModes");
+  out.push(...validateCapacity(spec.capacity));
+  const policy = spec.persistentVolumeReclaimPolicy;
+  if (policy && !RECLAIM_POLICIES.includes(policy)) out.push(notSupported("spec.persistentVolumeReclaimPolicy", policy, RECLAIM_POLICIES));
+  out.push(...validateNodeAffinity(spec.nodeAffinity, old?.spec?.nodeAffinity), ...validateSources(spec, object.metadata.name ?? ""));
+  if (recyclesRoot(spec)) out.push(forbidden("spec.persistentVolumeReclaimPolicy", RECYCLES_ROOT));
+  const className = (value: string, path: string): FieldError[] => validateDNS1123Subdomain(value, path);
+  if (spec.storageClassName) out.push(...className(spec.storageClassName, "spec.storageClassName"));
+  if ((spec.volumeMode ?? null) !== null && !VOLUME_MODES.includes(spec.volumeMode)) out.push(notSupported("spec.volumeMode", spec.volumeMode, VOLUME_MODES));
+  const attributes = spec.volumeAttributesClassName ?? null;
+  if (attributes === null) return out;
+  const path = "spec.volumeAttributesClassName";
+  out.push(...(attributes === "" ? [required(path, "an empty string is disallowed")] : className(attributes, path)));
+  return spec.csi ? out : [...out, required("spec.csi", "has to be specified when using volumeAttributesClassName")];
+}
+
+function validateMountOptions(object: KubeObject): FieldError[] {
+  if (object.metadata.annotations?.[MOUNT_OPTIONS] === undefined || MOUNTABLE.some((source) => object.spec?.[source])) return [];
+  return [forbidden(`metadata.annotations.${MOUNT_OPTIONS}`, "may not specify mount options for this volume type")];
+}
+
+export const validatePersistentVolume = (object: KubeObject): FieldError[] => [...validateSpec(object), ...validateMountOptions(object)];
+
+/** The volume source alone, as Go prints the internal PersistentVolumeSource: all fields in upstream's order. */
+function internalSource(spec: KubeObject["spec"]): Record<string, unknown> {
+  const all = internal("PersistentVolumeSpec", spec ?? {});
+  const names = new Set(SOURCE_FIELDS.map((field) => field.toLowerCase()));
+  return Object.fromEntries(Object.entries(all).filter(([name]) => names.has(name.toLowerCase())));
+}
+
+/** Whether the affinity is unchanged, except that final label names may replace beta ones. */
+function sameAffinity(now: VolumeNodeAffinity | undefined, old: VolumeNodeAffinity): boolean {
+  const renamed: VolumeNodeAffinity = structuredClone(old);
+  const terms: NodeSelectorTerm[] = renamed.required?.nodeSelectorTerms ?? [];
+  for (const [i, term] of terms.entries()) {
+    for (const list of ["matchExpressions", "matchFields"] as const) {
+      for (const [j, requirement] of (term[list] ?? []).entries()) {
+        const key = now?.required?.nodeSelectorTerms?.[i]?.[list]?.[j]?.key;
+        // a label without a successor has an empty one
+        if ((BETA_TO_GA[requirement.key] ?? "") === (key ?? "")) requirement.key = key ?? "";
+      }
+    }
+  }
+  return internalEqual("*VolumeNodeAffinity", now, renamed);
+}
+
+export function validatePersistentVolumeUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+  const own = [...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain), ...validateSpec(object, old)];
+  // The strategy validates the object, and the validation of the update validates it again.
+  const out = [...own, ...validateMountOptions(object), ...own];
+  const spec = structuredClone(object.spec ?? {});
+  // The secret for expansion may be added later, but not changed.
+  if (old.spec?.csi && !old.spec.csi.controllerExpandSecretRef && spec.csi) delete spec.csi.controllerExpandSecretRef;
+  const before = goJson(internalSource(old.spec), " ");
+  const after = goJson(internalSource(spec), " ");
+  if (before !== after) {
+    out.push(forbidden("spec.persistentvolumesource", `spec.persistentvolumesource is immutable after creation\n${unifiedDiff(before, after)}`));
+  }
+  out.push(...validateImmutableType(spec.volumeMode, old.spec?.volumeMode, "volumeMode"));
+  if (old.spec?.nodeAffinity && !sameAffinity(spec.nodeAffinity, old.spec.nodeAffinity))
+    out.push(
+      invalid("nodeAffinity", showInternal("VolumeNodeAffinity", spec.nodeAffinity), `${FIELD_IS_IMMUTABLE}, except for updating from beta label to GA`),
+    );
+  if ((old.spec?.volumeAttributesClassName ?? null) !== null && (spec.volumeAttributesClassName ?? null) === null)
+    out.push(forbidden("spec.volumeAttributesClassName", "update from non-nil value to nil is forbidden"));
+  return out;
+}
+
+export function validatePersistentVolumeStatusUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+  const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
+  return object.metadata.resourceVersion ? out : [...out, required("resourceVersion")];
+}

@@ -1,0 +1,83 @@
+/** PersistentVolumeClaim. Sources: pkg/registry/core/persistentvolumeclaim, pkg/api/persistentvolumeclaim, pkg/apis/core. */
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import { builtInKind } from "../../builtin.js";
+import { statusView } from "../../status.js";
+import { roundAmounts } from "../pod/resources.js";
+import { accessModesText, STORAGE_CLASS_ANNOTATION, storageClassOf } from "../storage.js";
+import { enforceDataSourceCompatibility, normalizeDataSources } from "./data-source.js";
+import { validateClaim, validateClaimStatusUpdate, validateClaimUpdate } from "./validate.js";
+import { claimSpecWarnings } from "../pod/warnings.js";
+
+const COLUMNS = [
+  column("Status", "string", "phase represents the current phase of PersistentVolumeClaim."),
+  column("Volume", "string", "volumeName is the binding reference to the PersistentVolume backing this claim."),
+  column("Capacity", "string", "capacity represents the actual resources of the underlying volume."),
+  column(
+    "Access Modes",
+    "string",
+    "accessModes contains the actual access modes the volume backing the PVC has. More info: https://kubernetes.io/docs/concepts/storage/persistent-volumes#access-modes-1",
+  ),
+  column("StorageClass", "string", "StorageClass of the pvc"),
+  column("VolumeAttributesClass", "string", "VolumeAttributesClass of the pvc"),
+  AGE_COLUMN,
+  column(
+    "VolumeMode",
+    "string",
+    "volumeMode defines what type of volume is required by the claim. Value of Filesystem is implied when not included in claim spec.",
+    true,
+  ),
+];
+
+function warnings(object: KubeObject): string[] {
+  const out: string[] = [];
+  if (object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] !== undefined)
+    out.push(`metadata.annotations[${STORAGE_CLASS_ANNOTATION}]: deprecated since v1.8; use "storageClassName" attribute instead`);
+  return [...out, ...claimSpecWarnings(object.spec, "spec")];
+}
+
+export const persistentVolumeClaim: Kind = {
+  ...builtInKind("v1", "PersistentVolumeClaim"),
+  shortNames: ["pvc"],
+  namespaced: true,
+  defaults(object) {
+    object.status ??= {};
+    if (!object.status.phase) object.status.phase = "Pending";
+    object.spec ??= {};
+    object.spec.volumeMode ??= "Filesystem";
+    for (const list of [object.spec.resources?.limits, object.spec.resources?.requests, object.status.capacity, object.status.allocatedResources])
+      roundAmounts(list);
+  },
+  prepareForCreate(object) {
+    object.status = {};
+    enforceDataSourceCompatibility(object.spec);
+    normalizeDataSources(object.spec);
+  },
+  readBack(object) {
+    object.status = { phase: "Pending" };
+  },
+  prepareForUpdate(object, old) {
+    object.status = old.status;
+    enforceDataSourceCompatibility(object.spec, old.spec);
+    normalizeDataSources(object.spec);
+  },
+  validate: validateClaim,
+  validateUpdate: validateClaimUpdate,
+  warnings,
+  returnDeletedObject: true,
+  status: statusView({ validateUpdate: validateClaimStatusUpdate }),
+  printer: objectPrinter(COLUMNS, (o) => {
+    const bound = Boolean(o.spec?.volumeName);
+    return [
+      o.metadata.deletionTimestamp ? "Terminating" : (o.status?.phase ?? ""),
+      o.spec?.volumeName ?? "",
+      // A bound claim without a capacity, for example a Lost one, shows the zero quantity.
+      bound ? String(o.status?.capacity?.storage ?? "0") : "",
+      bound ? accessModesText(o.status?.accessModes) : "",
+      storageClassOf(o),
+      o.spec?.volumeAttributesClassName ?? "<unset>",
+      o.spec?.volumeMode ?? "<unset>",
+    ];
+  }),
+};

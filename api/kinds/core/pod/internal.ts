@@ -1,0 +1,157 @@
+/** Objects in kube-apiserver's internal form: prints, compares and diffs them. */
+import { PrintedValue } from "../../../machinery/field.js";
+import { goJson } from "../../../machinery/go-json.js";
+import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
+import type { KubeObject } from "../../object.js";
+import { fieldsOf as schemaFields, OBJECT_META } from "../../schema/index.js";
+import { unifiedDiff } from "./diff.js";
+import { type InternalField, internalFields } from "./internal-types.js";
+
+/** A part of a spec that the strict decoder has checked: its fields have the right types, and any of them may be absent. */
+type LooseObject = KubeObject[string];
+
+const parsed = new Map<string, readonly InternalField[]>();
+
+/** Found once for each type: the types are constant, so this cache holds no data of a cluster. */
+function fieldsOf(type: string): readonly InternalField[] {
+  let fields = parsed.get(type);
+  if (!fields) {
+    fields = internalFields(type);
+    parsed.set(type, fields);
+  }
+  return fields;
+}
+
+const types = new Map<string, ReadonlyMap<string, string>>();
+
+/** The types of a struct's fields by their JSON names. It contains `~` if the struct has inlined metadata. */
+function typesOf(type: string): ReadonlyMap<string, string> {
+  let found = types.get(type);
+  if (!found) {
+    found = new Map(fieldsOf(type).map((field) => (field.go === "~" ? ["~", ""] : [field.json, field.type])));
+    types.set(type, found);
+  }
+  return found;
+}
+
+/** Host namespaces and `hostUsers` are in the spec of the API, but in the security context of the internal type. Source: pkg/apis/core/v1/conversion.go. */
+function internalPodSpec(spec: LooseObject): LooseObject {
+  const { hostNetwork, hostPID, hostIPC, shareProcessNamespace, hostUsers, ...rest } = spec;
+  return {
+    ...rest,
+    serviceAccountName: spec.serviceAccountName || spec.serviceAccount,
+    securityContext: { ...spec.securityContext, hostNetwork, hostPID, hostIPC, shareProcessNamespace, hostUsers },
+  };
+}
+
+function labelSelector(selector: LooseObject): LooseObject {
+  if (!selector || typeof selector !== "object" || !("matchLabels" in selector || "matchExpressions" in selector)) return selector;
+  const out: Record<string, unknown> = {};
+  if (selector.matchLabels && Object.keys(selector.matchLabels).length > 0) out.matchLabels = sortedMap(selector.matchLabels, (v) => v);
+  if (selector.matchExpressions?.length)
+    out.matchExpressions = selector.matchExpressions.map((e: LooseObject) => ({
+      key: e.key ?? "",
+      operator: e.operator ?? "",
+      ...(e.values?.length ? { values: e.values } : {}),
+    }));
+  return out;
+}
+
+const sortedMap = (map: Record<string, unknown>, f: (v: unknown) => unknown): Record<string, unknown> =>
+  Object.fromEntries(
+    Object.keys(map)
+      .sort()
+      .map((key) => [key, f(map[key])]),
+  );
+
+function convert(type: string, value: LooseObject): unknown {
+  if (type.startsWith("[]")) return value === undefined || value === null ? null : value.map((item: LooseObject) => convert(type.slice(2), item));
+  if (type.startsWith("{}")) return value === undefined || value === null ? null : sortedMap(value, (v) => convert(type.slice(2), v));
+  if (type.startsWith("?") || type.startsWith("*")) return value === undefined || value === null ? null : convert(type.slice(1), value);
+  switch (type) {
+    case "s":
+      return value ?? "";
+    case "n":
+    case "i":
+      return value ?? 0;
+    case "b":
+      return value ?? false;
+    case "q":
+      return value === undefined || value === null ? "0" : canonicalQuantity(String(value));
+    case "t":
+      return value ?? null;
+    case "j":
+      return labelSelector(value) ?? null;
+    case "r":
+      return value ?? null;
+    default:
+      return internal(type, value ?? {});
+  }
+}
+
+/** Empty fields are omitted. */
+function inlinedMetadata(meta: LooseObject): Record<string, unknown> {
+  const out: Record<string, unknown> = {};
+  for (const field of schemaFields(OBJECT_META).keys()) {
+    const value = meta?.[field] ?? "";
+    const empty = value === "" || (value === 0 && field === "generation") || (typeof value === "object" && Object.keys(value).length === 0);
+    if (!empty) out[field] = field === "labels" || field === "annotations" ? sortedMap(value, (v) => v) : value;
+  }
+  return out;
+}
+
+/** The object as Go prints its internal struct: all fields with Go's names and order, and zero values for unset ones. */
+export function internal(type: string, value: LooseObject): Record<string, unknown> {
+  const source = type === "PodSpec" ? internalPodSpec(value) : value;
+  const out: Record<string, unknown> = {};
+  for (const field of fieldsOf(type)) {
+    if (field.go === "~") Object.assign(out, inlinedMetadata(source.metadata));
+    else out[field.go] = convert(field.type, source[field.json]);
+  }
+  return out;
+}
+
+/** The internal form as compact JSON, for "Invalid value" in errors. `list` prints a list of objects. */
+export const showInternal = (type: string, value: LooseObject): PrintedValue =>
+  new PrintedValue(value === undefined || value === null ? "null" : goJson(convert(type, value)));
+
+/** The diff in Forbidden errors: a unified diff of both internal forms, indented by one, with three lines of context. Source: apimachinery util/diff. */
+export const internalDiff = (type: string, old: LooseObject, value: LooseObject): string =>
+  unifiedDiff(goJson(convert(type, old), " "), goJson(convert(type, value), " "));
+
+function equal(type: string, a: LooseObject, b: LooseObject): boolean {
+  if (a === b) return true;
+  const noA = a === undefined || a === null;
+  const noB = b === undefined || b === null;
+  if (type.startsWith("[]")) {
+    const n = noA ? 0 : a.length;
+    if (n !== (noB ? 0 : b.length)) return false;
+    for (let i = 0; i < n; i++) if (!equal(type.slice(2), a[i], b[i])) return false;
+    return true;
+  }
+  if (type.startsWith("{}")) {
+    const keys = noA ? [] : Object.keys(a);
+    if (keys.length !== (noB ? 0 : Object.keys(b).length)) return false;
+    return keys.every((key) => Object.hasOwn(b, key) && equal(type.slice(2), a[key], b[key]));
+  }
+  if (type.startsWith("?") || type.startsWith("*")) return noA || noB ? noA && noB : equal(type.slice(1), a, b);
+  if (type === "q") return compareQuantity(noA ? "0" : a, noB ? "0" : b) === 0;
+  if (type === "j" || type === "r") return goJson(convert(type, a)) === goJson(convert(type, b));
+  if (type.length === 1) return convert(type, a) === convert(type, b);
+  const left = type === "PodSpec" ? internalPodSpec(a ?? {}) : (a ?? {});
+  const right = type === "PodSpec" ? internalPodSpec(b ?? {}) : (b ?? {});
+  const types = typesOf(type);
+  if (types.has("~") && goJson(left.metadata ?? {}) !== goJson(right.metadata ?? {})) return false;
+  // only fields that are set in one of them can differ: a volume has one of thirty sources
+  for (const name in left) if (differs(types.get(name), left[name], right[name])) return false;
+  for (const name in right) if (left[name] === undefined && differs(types.get(name), undefined, right[name])) return false;
+  return true;
+}
+
+const differs = (type: string | undefined, a: LooseObject, b: LooseObject): boolean => a !== b && type !== undefined && type !== "" && !equal(type, a, b);
+
+/**
+ * Semantic equality as apiequality.Semantic.DeepEqual of the internal form: missing and empty lists and maps are equal, quantities compare by value, but a set
+ * pointer differs from an unset one. `type` is a name in the table or a type in its notation (`[]Container`, `*Affinity`).
+ */
+export const internalEqual = (type: string, a: LooseObject, b: LooseObject): boolean => equal(type, a, b);

@@ -1,0 +1,75 @@
+/** Finds container ports that conflict or repeat. Source: pkg/api/pod/warnings.go. */
+import { quote } from "../../../machinery/field.js";
+import type { ContainerPort, PodSpec } from "../../schema/api/core.v1.js";
+import { visitContainers } from "./visit.js";
+
+/** The text of core.ContainerPort in Go's `%+v`. */
+const goPort = (p: ContainerPort): string =>
+  `{Name:${p.name ?? ""} HostPort:${p.hostPort ?? 0} ContainerPort:${p.containerPort ?? 0} Protocol:${p.protocol ?? ""} HostIP:${p.hostIP ?? ""}}`;
+
+/** The kind of conflict between two ports. */
+function conflict(a: ContainerPort, b: ContainerPort): string {
+  const [ipA, ipB, portA, portB] = [a.hostIP ?? "", b.hostIP ?? "", a.hostPort ?? 0, b.hostPort ?? 0];
+  if (ipA === ipB && portA === portB) return "duplicate";
+  return portA === 0 || portB === 0 ? "overlapping" : "dangerously ambiguous";
+}
+
+interface IndexedPort {
+  readonly order: number;
+  readonly at: string;
+  readonly port: ContainerPort;
+}
+
+/** An index of ports by the values that can conflict: long lists have too many ports to compare all pairs. */
+class PortIndex {
+  private readonly lists = new Map<string, IndexedPort[]>();
+  private count = 0;
+
+  /** The earlier ports that conflict with this one, in their order. */
+  rivals({ containerPort = 0, protocol = "", hostPort = 0, hostIP = "" }: ContainerPort): IndexedPort[] {
+    const names = hostPort === 0 ? ["all"] : hostIP === "" ? ["0", `${hostPort}`] : ["0", `${hostPort} ${hostIP}`, `${hostPort} `];
+    return names.flatMap((name) => this.lists.get(`${containerPort}/${protocol} ${name}`) ?? []).sort((a, b) => a.order - b.order);
+  }
+
+  add(at: string, port: ContainerPort): void {
+    const { containerPort = 0, protocol = "", hostPort = 0, hostIP = "" } = port;
+    const placed = { order: this.count++, at, port };
+    for (const name of hostPort === 0 ? ["all", "0"] : ["all", `${hostPort}`, `${hostPort} ${hostIP}`]) {
+      const key = `${containerPort}/${protocol} ${name}`;
+      const list = this.lists.get(key);
+      if (list) list.push(placed);
+      else this.lists.set(key, [placed]);
+    }
+  }
+}
+
+/** More warnings than the headers of an answer can hold. */
+const ENOUGH = 4096;
+
+export function portWarnings(spec: PodSpec, path: string): string[] {
+  const out: string[] = [];
+  const ports = new PortIndex();
+  const containers = visitContainers(spec, path, (c) => c.ports);
+  for (const [c, cPath] of containers)
+    for (const [i, port] of (c.ports ?? []).entries()) {
+      const at = `${cPath}.ports[${i}]`;
+      if (port.hostIP && !port.hostPort) out.push(`${at}: hostIP set without hostPort: ${goPort(port)}`);
+      for (const other of ports.rivals(port)) {
+        out.push(`${at}: ${conflict(port, other.port)} port definition with ${other.at}`);
+        if (out.length >= ENOUGH) return out;
+      }
+      ports.add(at, port);
+    }
+  const names = new Map<string, string>();
+  for (const [c, cPath] of containers)
+    for (const [i, port] of (c.ports ?? []).entries()) {
+      if (!port.name) continue;
+      const other = names.get(port.name);
+      if (other)
+        out.push(
+          `${cPath}.ports[${i}]: duplicate port name ${quote(port.name)} with ${other}, services and probes that select ports by name will use ${other}`,
+        );
+      else names.set(port.name, `${cPath}.ports[${i}]`);
+    }
+  return out;
+}

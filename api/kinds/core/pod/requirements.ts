@@ -1,0 +1,72 @@
+/** The total resources of a pod. Source: component-helpers/resource PodRequests, PodLimits and the functions that they call. */
+import type { KubeObject } from "../../object.js";
+import { isZeroQuantity } from "../../../machinery/quantity.js";
+import { addLists, maxLists, type ResourceList, type SomeList } from "../../resource-list.js";
+import type { Container, ContainerStatus, PodSpec, PodStatus } from "../../schema/api/core.v1.js";
+import { isSidecar } from "./visit.js";
+
+type ResourceField = "requests" | "limits";
+
+const isPodLevelResource = (name: string): boolean => name === "cpu" || name === "memory" || name.startsWith("hugepages-");
+
+/** Whether the pod itself has requests or limits, not only its containers. Source: IsPodLevelResourcesSet. */
+export const hasPodLevelResources = (spec: PodSpec): boolean =>
+  [spec.resources?.requests, spec.resources?.limits].some((list) => Object.keys(list ?? {}).some(isPodLevelResource));
+
+/**
+ * The total of a pod's containers: the sum of regular containers and sidecars, or the highest init container with the sidecars before it, if that is more.
+ * Source: AggregateContainerRequests, AggregateContainerLimits.
+ */
+export function aggregateContainers(spec: PodSpec, field: ResourceField, of: (c: Container) => SomeList = (c) => c.resources?.[field]): ResourceList {
+  let total: ResourceList = {};
+  for (const c of spec.containers ?? []) total = addLists(total, of(c));
+  let sidecars: ResourceList = {};
+  let init: ResourceList = {};
+  for (const c of spec.initContainers ?? []) {
+    if (isSidecar(c)) {
+      total = addLists(total, of(c));
+      sidecars = addLists(sidecars, of(c));
+      init = maxLists(init, sidecars);
+    } else init = maxLists(init, addLists(of(c), sidecars));
+  }
+  return maxLists(total, init);
+}
+
+/**
+ * During an in-place resize a container counts with the maximum of its desired, allocated and actual resources.
+ * Source: determineEffectiveRequests, determineEffectiveLimits.
+ */
+function inFlight(status: PodStatus | undefined, field: ResourceField): (c: Container) => SomeList {
+  const reported = new Map<string, ContainerStatus>();
+  for (const s of status?.containerStatuses ?? []) reported.set(s.name ?? "", s);
+  for (const s of status?.initContainerStatuses ?? []) reported.set(s.name ?? "", s);
+  const infeasible = status?.conditions?.find((c) => c.type === "PodResizePending")?.reason === "Infeasible";
+  return (c) => {
+    const wanted = c.resources?.[field];
+    const now = reported.get(c.name ?? "");
+    if (!now?.resources) return wanted;
+    const actual = now.resources[field];
+    if (field === "limits") return infeasible ? actual : maxLists(wanted, actual);
+    const held = maxLists(actual, now.allocatedResources);
+    return infeasible ? held : maxLists(wanted, held);
+  };
+}
+
+/** Of the init containers, only sidecars count with their actual resources. Source: AggregateContainerRequests. */
+const onlyLasting =
+  (spec: PodSpec, field: ResourceField, of: (c: Container) => SomeList): ((c: Container) => SomeList) =>
+  (c) =>
+    (spec.initContainers ?? []).includes(c) && !isSidecar(c) ? c.resources?.[field] : of(c);
+
+/** The pod's requests or limits: pod-level values replace those of containers, and overhead is added. `useStatus` includes resizes that are in progress. */
+export function podRequirements(pod: KubeObject, field: ResourceField, useStatus = false): ResourceList {
+  const spec: PodSpec = pod.spec ?? { containers: [] };
+  const of = useStatus ? onlyLasting(spec, field, inFlight(pod.status, field)) : undefined;
+  let total: Record<string, string> = { ...aggregateContainers(spec, field, of) };
+  const own = spec.resources?.[field] ?? {};
+  for (const [name, amount] of Object.entries(own)) if (isPodLevelResource(name)) total[name] = String(amount);
+  // Overhead is added to every request, but only to existing limits.
+  const overhead = Object.entries(spec.overhead ?? {}).filter(([name]) => field === "requests" || (total[name] !== undefined && !isZeroQuantity(total[name])));
+  if (overhead.length > 0) total = { ...addLists(total, Object.fromEntries(overhead)) };
+  return total;
+}

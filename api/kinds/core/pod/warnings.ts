@@ -1,0 +1,180 @@
+/** Warnings about accepted pods and templates. Source: pkg/api/pod/warnings.go, pkg/api/node/util.go. */
+import { quote } from "../../../machinery/field.js";
+import type { KubeObject, ObjectMeta } from "../../object.js";
+import { canonicalQuantity } from "../../../machinery/quantity.js";
+import type { Container, EnvVar, PodAffinity, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
+import { warningsForIP } from "../../../machinery/ip.js";
+import { isDNS1123Label } from "../../../machinery/names.js";
+import { onceForAlike } from "./alike.js";
+import { APPARMOR_PREFIX, appArmorFromAnnotation, SECCOMP_CONTAINER_PREFIX, SECCOMP_POD } from "./annotations.js";
+import { internalEqual } from "./internal.js";
+import { overlappingPathWarnings } from "./overlaps.js";
+import { portWarnings } from "./port-warnings.js";
+import { isWholeAmount } from "./resources.js";
+import { visitContainers } from "./visit.js";
+import { deprecatedNodeLabel, warningsForNodeSelectorTerm } from "../../validation/node-labels.js";
+
+const DEPRECATED_ANNOTATIONS: readonly (readonly [key: string, message: string])[] = [
+  ["scheduler.alpha.kubernetes.io/critical-pod", 'non-functional in v1.16+; use the "priorityClassName" field instead'],
+  ["security.alpha.kubernetes.io/sysctls", 'non-functional in v1.11+; use the "sysctls" field instead'],
+  ["security.alpha.kubernetes.io/unsafe-sysctls", 'non-functional in v1.11+; use the "sysctls" field instead'],
+];
+
+/** Deprecated volume sources: the name in the path, and the warning. */
+const DEPRECATED_VOLUMES = [
+  ["photonPersistentDisk", "photonPersistentDisk", "deprecated in v1.11, non-functional in v1.16+"],
+  ["gitRepo", "gitRepo", "deprecated in v1.11, and disabled by default in v1.33+"],
+  ["scaleIO", "scaleIO", "deprecated in v1.16, non-functional in v1.22+"],
+  ["flocker", "flocker", "deprecated in v1.22, non-functional in v1.25+"],
+  ["storageos", "storageOS", "deprecated in v1.22, non-functional in v1.25+"],
+  ["quobyte", "quobyte", "deprecated in v1.22, non-functional in v1.25+"],
+  ["glusterfs", "glusterfs", "deprecated in v1.25, non-functional in v1.26+"],
+] as const;
+
+const fractional = (path: string, value: string): string => `${path}: fractional byte value ${quote(canonicalQuantity(value))} is invalid, must be an integer`;
+
+function fractionalBytes(list: Readonly<Record<string, string>> | undefined, names: readonly string[], path: string): string[] {
+  return names.flatMap((name) => {
+    const value = list?.[name];
+    return value === undefined || isWholeAmount(String(value)) ? [] : [fractional(`${path}[${name}]`, String(value))];
+  });
+}
+
+/** Warns about fractional bytes in a claim's storage; for claims and templates. `path` is the spec's. */
+export const claimSpecWarnings = (spec: { resources?: { requests?: object; limits?: object } } | undefined, path: string): string[] => [
+  ...fractionalBytes(spec?.resources?.requests as Record<string, string>, ["storage"], `${path}.resources.requests`),
+  ...fractionalBytes(spec?.resources?.limits as Record<string, string>, ["storage"], `${path}.resources.limits`),
+];
+
+function schedulingWarnings(spec: PodSpec, path: string): string[] {
+  const out: string[] = [];
+  for (const key of Object.keys(spec.nodeSelector ?? {}).sort()) {
+    const message = deprecatedNodeLabel(key);
+    if (message) out.push(`${path}.nodeSelector[${key}]: ${message}`);
+  }
+  const affinity = spec.affinity?.nodeAffinity;
+  const at = `${path}.affinity.nodeAffinity`;
+  for (const [i, term] of (affinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []).entries())
+    out.push(...warningsForNodeSelectorTerm(term, `${at}.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[${i}]`));
+  for (const [i, term] of (affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries())
+    out.push(...warningsForNodeSelectorTerm(term.preference, `${at}.preferredDuringSchedulingIgnoredDuringExecution[${i}].preference`, true));
+  for (const [i, c] of (spec.topologySpreadConstraints ?? []).entries()) {
+    const message = deprecatedNodeLabel(c.topologyKey);
+    if (message) out.push(`${path}.topologySpreadConstraints[${i}].topologyKey: ${c.topologyKey} is ${message}`);
+    if (!c.labelSelector) out.push(`${path}.topologySpreadConstraints[${i}].labelSelector: a null labelSelector results in matching no pod`);
+  }
+  return out;
+}
+
+function podAffinityWarnings(affinity: PodAffinity | undefined, path: string): string[] {
+  const nothing = "a null labelSelector results in matching no pod";
+  return [
+    ...(affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((t, i) =>
+      t.labelSelector ? [] : [`${path}.requiredDuringSchedulingIgnoredDuringExecution[${i}].labelSelector: ${nothing}`],
+    ),
+    ...(affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((t, i) =>
+      t.podAffinityTerm?.labelSelector ? [] : [`${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}].podAffinityTerm.labelSelector: ${nothing}`],
+    ),
+  ];
+}
+
+/** Items whose key an earlier item has already. */
+function repeated<T>(items: readonly T[] | undefined, key: (item: T) => string, text: (i: number, key: string) => string): string[] {
+  const seen = new Set<string>();
+  return (items ?? []).flatMap((item, i) => {
+    const k = key(item);
+    const hit = seen.has(k);
+    seen.add(k);
+    return hit ? [text(i, k)] : [];
+  });
+}
+
+function hiddenVariables(env: readonly EnvVar[], at: string): string[] {
+  const out: string[] = [];
+  const names = new Set<string>();
+  for (const [i, { name: given, value, valueFrom }] of env.entries()) {
+    const name = given ?? "";
+    if (names.has(name) && (valueFrom || value === `$(${name})` || !value?.includes(`$(${name})`)))
+      out.push(`${at}.env[${i}]: hides previous definition of ${quote(name)}, which may be dropped when using apply`);
+    names.add(name);
+  }
+  return out;
+}
+
+function containerWarnings(spec: PodSpec, meta: ObjectMeta, path: string, metaPath: string, template: boolean): string[] {
+  const out: string[] = [];
+  const podProfile = spec.securityContext?.appArmorProfile;
+  const bytes = ["memory", "ephemeral-storage"];
+  const has = (c: Container): unknown => meta.annotations || c.env || c.resources?.limits || c.resources?.requests;
+  for (const [c, at] of visitContainers(spec, path, has)) {
+    const seccomp = SECCOMP_CONTAINER_PREFIX + c.name;
+    if (!c.securityContext?.seccompProfile && meta.annotations?.[seccomp] !== undefined)
+      out.push(`${metaPath}.annotations[${seccomp}]: non-functional in v1.27+; use the "seccompProfile" field instead`);
+    const armor = meta.annotations?.[APPARMOR_PREFIX + c.name];
+    if (template && !c.securityContext?.appArmorProfile && armor !== undefined)
+      if (!podProfile || !internalEqual("*AppArmorProfile", podProfile, appArmorFromAnnotation(armor)))
+        out.push(`${metaPath}.annotations[${APPARMOR_PREFIX + c.name}]: deprecated since v1.30; use the "appArmorProfile" field instead`);
+    if (c.resources?.limits || c.resources?.requests)
+      for (const name of bytes)
+        out.push(
+          ...fractionalBytes(c.resources.limits as Record<string, string>, [name], `${at}.resources.limits`),
+          ...fractionalBytes(c.resources.requests as Record<string, string>, [name], `${at}.resources.requests`),
+        );
+    if (c.env) out.push(...hiddenVariables(c.env, at));
+  }
+  return out;
+}
+
+/** `root` is the template's path with a dot at its end, "" for pods. */
+function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
+  const path = `${root}spec`;
+  const metaPath = `${root}metadata`;
+  const out = schedulingWarnings(spec, path);
+  for (const [key, message] of DEPRECATED_ANNOTATIONS) if (meta.annotations?.[key] !== undefined) out.push(`${metaPath}.annotations[${key}]: ${message}`);
+  for (const [i, v] of (spec.volumes ?? []).entries()) {
+    for (const [field, name, message] of DEPRECATED_VOLUMES) if (v[field]) out.push(`${path}.volumes[${i}].${name}: ${message}`);
+    if (v.ephemeral) out.push(...claimSpecWarnings(v.ephemeral.volumeClaimTemplate?.spec, `${path}.volumes[${i}].ephemeral.volumeClaimTemplate.spec`));
+    for (const field of ["cephfs", "rbd"] as const) if (v[field]) out.push(`${path}.volumes[${i}].${field}: deprecated in v1.28, non-functional in v1.31+`);
+  }
+  out.push(
+    ...overlappingPathWarnings(spec.volumes),
+    ...repeated(
+      spec.hostAliases,
+      (a) => a.ip ?? "",
+      (i, ip) => `${path}.hostAliases[${i}].ip: duplicate ip ${quote(ip)}`,
+    ),
+    ...repeated(
+      spec.imagePullSecrets,
+      (s) => s.name ?? "",
+      (i, name) => `${path}.imagePullSecrets[${i}].name: duplicate name ${quote(name)}`,
+    ),
+    ...(spec.imagePullSecrets ?? []).flatMap((s, i) => (s.name ? [] : [`${path}.imagePullSecrets[${i}].name: invalid empty name ""`])),
+    ...fractionalBytes(spec.overhead as Record<string, string>, ["memory", "ephemeral-storage"], `${path}.overhead`),
+  );
+  if (!spec.securityContext?.seccompProfile && meta.annotations?.[SECCOMP_POD] !== undefined)
+    out.push(`${metaPath}.annotations[${SECCOMP_POD}]: non-functional in v1.27+; use the "seccompProfile" field instead`);
+  out.push(...containerWarnings(spec, meta, path, metaPath, root !== ""), ...portWarnings(spec, path));
+  if ((spec.terminationGracePeriodSeconds ?? 0) < 0)
+    out.push(`${path}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`);
+  out.push(
+    ...podAffinityWarnings(spec.affinity?.podAffinity, `${path}.affinity.podAffinity`),
+    ...podAffinityWarnings(spec.affinity?.podAntiAffinity, `${path}.affinity.podAntiAffinity`),
+  );
+  for (const [i, ns] of (spec.dnsConfig?.nameservers ?? []).entries()) out.push(...warningsForIP(`${path}.dnsConfig.nameservers[${i}]`, ns));
+  for (const [i, alias] of (spec.hostAliases ?? []).entries()) out.push(...warningsForIP(`${path}.hostAliases[${i}].ip`, alias.ip ?? ""));
+  return out;
+}
+
+/** Only creates of pods get warnings: updates mostly come from controllers. */
+export function podWarnings(object: KubeObject, old?: KubeObject): string[] {
+  if (old) return [];
+  const texts = isDNS1123Label(object.metadata.name ?? "");
+  const name = `metadata.name: this is used in the Pod's hostname, which can result in surprising behavior; a DNS label is recommended: [${texts.join(" ")}]`;
+  return [...(texts.length > 0 ? [name] : []), ...podSpecWarnings(object)];
+}
+
+const podSpecWarnings = onceForAlike(({ metadata, spec }) => specWarnings(spec, metadata, ""));
+
+/** Warnings about the pod template at `path`, such as `spec.template`. */
+export const podTemplateWarnings = (template: PodTemplateSpec | undefined, path: string): string[] =>
+  template ? specWarnings(template.spec ?? ({} as PodSpec), (template.metadata ?? {}) as ObjectMeta, `${path}.`) : [];

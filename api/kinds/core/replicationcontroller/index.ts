@@ -1,0 +1,132 @@
+/** ReplicationController. Sources: pkg/registry/core/replicationcontroller, pkg/apis/core/validation ValidateReplicationController. */
+import { type FieldError, invalid, notFound, required } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import { selectorFromSet } from "../../labels.js";
+import type { KubeObject } from "../../object.js";
+import { AGE_COLUMN, column, containerCells, CONTAINERS_COLUMN, formatLabels, IMAGES_COLUMN, objectPrinter } from "../../printing.js";
+import { builtInKind } from "../../builtin.js";
+import { statusView } from "../../status.js";
+import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
+import { validateCounters } from "../../validation/numbers.js";
+import { defaultPodTemplate } from "../pod/defaults.js";
+import { internalEqual } from "../pod/internal.js";
+import { validatePodTemplateSpec } from "../pod/spec.js";
+import { podTemplateWarnings } from "../pod/warnings.js";
+import {
+  workloadWarnings,
+  templateOptions,
+  validateReplicaCounters,
+  validateTemplateLabels,
+  validateTemplateRuns,
+  workloadStrategy,
+} from "../podtemplate/workload.js";
+import { workloadScale } from "../../apps/scale.js";
+
+const COLUMNS = [
+  column(
+    "Desired",
+    "integer",
+    "Replicas is the number of desired replicas. This is a pointer to distinguish between explicit zero and unspecified. Defaults to 1. More info: https://kubernetes.io/docs/concepts/workloads/controllers/replicationcontroller#what-is-a-replicationcontroller",
+  ),
+  column(
+    "Current",
+    "integer",
+    "Replicas is the most recently observed number of replicas. More info: https://kubernetes.io/docs/concepts/workloads/controllers/replicationcontroller#what-is-a-replicationcontroller",
+  ),
+  column("Ready", "integer", "The number of ready replicas for this replication controller."),
+  AGE_COLUMN,
+  CONTAINERS_COLUMN,
+  IMAGES_COLUMN,
+  column(
+    "Selector",
+    "string",
+    "Selector is a label query over pods that should match the Replicas count. If Selector is empty, it is defaulted to the labels present on the Pod template. Label keys and values that must match in order to be controlled by this replication controller, if empty defaulted to labels on Pod template. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors",
+    true,
+  ),
+];
+
+const COUNTERS = ["replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas", "observedGeneration"];
+
+/** A missing selector and missing labels are copied from the template's labels. */
+function defaults(object: KubeObject): void {
+  object.spec ??= {};
+  const { spec } = object;
+  const labels: Record<string, string> | undefined = spec.template?.metadata?.labels;
+  if (labels) {
+    if (Object.keys(spec.selector ?? {}).length === 0) spec.selector = { ...labels };
+    if (Object.keys(object.metadata.labels ?? {}).length === 0) object.metadata.labels = { ...labels };
+  }
+  spec.replicas ??= 1;
+  if (spec.template) defaultPodTemplate(spec.template);
+}
+
+function validate(object: KubeObject, old?: KubeObject): FieldError[] {
+  const spec = object.spec ?? {};
+  const selector = selectorFromSet(spec.selector);
+  const out = [
+    ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
+    ...(selector.empty ? [required("spec.selector")] : []),
+    ...validateNonnegative(spec.replicas ?? 0, "spec.replicas"),
+  ];
+  if (!spec.template) return [...out, required("spec.template")];
+  return [
+    ...out,
+    ...validateTemplateLabels(spec.template, selector, "spec.template"),
+    ...validatePodTemplateSpec(spec.template, "spec.template", templateOptions(old?.spec?.template)),
+    ...validateTemplateRuns(spec.template, "ReplicationController", "spec.template"),
+  ];
+}
+
+const NON_CONVERTIBLE = "non-convertible.kubernetes.io";
+
+/** An annotation with fields that could not be converted cannot change. */
+function validateNonConvertible(object: KubeObject, old: KubeObject): FieldError[] {
+  return Object.entries(old.metadata.annotations ?? {})
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([key, value]) => {
+      const parts = key.startsWith(NON_CONVERTIBLE) ? key.split("/") : [];
+      if (parts.length !== 2) return [];
+      const [, broken = ""] = parts;
+      if (!broken.includes("selector")) return [{ ...notFound(broken, value), message: `${notFound(broken, value).message}: unknown non-convertible field` }];
+      const same = internalEqual("{}s", object.spec?.selector, old.spec?.selector);
+      return same ? [] : [invalid("spec.selector", object.spec?.selector, "cannot update non-convertible selector")];
+    });
+}
+
+export const replicationController: Kind = {
+  ...builtInKind("v1", "ReplicationController"),
+  shortNames: ["rc"],
+  categories: ["all"],
+  namespaced: true,
+  storagePath: "controllers",
+  defaults,
+  ...workloadStrategy({ replicas: 0 }),
+  validate: (object) => validate(object),
+  validateUpdate: (object, old) => [
+    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+    ...validate(object, old),
+    ...validateNonConvertible(object, old),
+  ],
+  // Upstream passes the two templates in the wrong order, so it warns about the old one.
+  warnings: (object, old) => workloadWarnings(object, old, () => podTemplateWarnings((old ?? object).spec?.template, "spec.template")),
+  defaultPropagation: "orphan",
+  selectable: { "status.replicas": (object) => String(object.status?.replicas ?? 0) },
+  status: statusView({
+    validateUpdate: (object, old) => [
+      ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+      ...validateCounters(object.status ?? {}, COUNTERS),
+      ...validateReplicaCounters(object.status ?? {}, ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"], "readyReplicas"),
+    ],
+  }),
+  scale: {
+    ...workloadScale,
+    getSelector: (object) => selectorFromSet(object.spec?.selector).toString(),
+  },
+  printer: objectPrinter(COLUMNS, (o) => [
+    o.spec?.replicas ?? 0,
+    o.status?.replicas ?? 0,
+    o.status?.readyReplicas ?? 0,
+    ...containerCells(o.spec?.template?.spec),
+    formatLabels(o.spec?.selector),
+  ]),
+};

@@ -1,0 +1,59 @@
+/** ResourceQuota. Sources: pkg/registry/core/resourcequota, pkg/apis/core. */
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
+import { amountOf, sortedAmounts } from "../../resource-list.js";
+import { builtInKind } from "../../builtin.js";
+import { statusView, emptyStatus } from "../../status.js";
+import { roundAmounts } from "../pod/resources.js";
+import { validateResourceQuota, validateResourceQuotaStatusUpdate, validateResourceQuotaUpdate } from "./validate.js";
+
+const COLUMNS = [
+  column("Request", "string", "Request represents a minimum amount of cpu/memory that a container may consume."),
+  column("Limit", "string", "Limits control the maximum amount of cpu/memory that a container may use independent of contention on the node."),
+  AGE_COLUMN,
+];
+
+/** Warns about requests above limits, on create only. */
+function warnings(object: KubeObject, old?: KubeObject): string[] {
+  if (old) return [];
+  const hard: Record<string, string> = object.spec?.hard ?? {};
+  return ["cpu", "memory", "storage", "ephemeral-storage"].flatMap((name) => {
+    const short = (name === "cpu" || name === "memory") && hard[`requests.${name}`] === undefined;
+    const requestName = short ? name : `requests.${name}`;
+    const request = hard[requestName];
+    const limit = hard[`limits.${name}`];
+    if (request === undefined || limit === undefined || compareQuantity(request, limit) <= 0) return [];
+    return [`ResourceQuota ${requestName} (${canonicalQuantity(request)}) should be less than limits.${name} (${canonicalQuantity(limit)})`];
+  });
+}
+
+/** `name: used/hard` for all resources, limits separate from the others. */
+function usage(object: KubeObject): [requests: string, limits: string] {
+  const used: Record<string, string> = object.status?.used ?? {};
+  const all = sortedAmounts(object.status?.hard).map(([name, hard]): [string, string] => [name, `${name}: ${amountOf(used, name) ?? "0"}/${hard}`]);
+  const isLimit = (name: string): boolean => name.startsWith("limits.");
+  const text = (limits: boolean): string =>
+    all
+      .filter(([name]) => isLimit(name) === limits)
+      .map(([, cell]) => cell)
+      .join(", ");
+  return [text(false), text(true)];
+}
+
+export const resourceQuota: Kind = {
+  ...builtInKind("v1", "ResourceQuota"),
+  shortNames: ["quota"],
+  namespaced: true,
+  defaults(object) {
+    for (const list of [object.spec?.hard, object.status?.hard, object.status?.used]) roundAmounts(list);
+  },
+  prepareForCreate: emptyStatus,
+  validate: validateResourceQuota,
+  validateUpdate: validateResourceQuotaUpdate,
+  warnings,
+  returnDeletedObject: true,
+  status: statusView({ validateUpdate: validateResourceQuotaStatusUpdate }),
+  printer: objectPrinter(COLUMNS, (o) => [...usage(o)]),
+};

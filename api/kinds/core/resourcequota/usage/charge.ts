@@ -1,0 +1,70 @@
+/** Whether a write fits into the quotas of its namespace, and how it changes their usage. Source: apiserver pkg/admission/plugin/resourcequota CheckRequest. */
+import type { KubeObject } from "../../../object.js";
+import { signQuantity } from "../../../../machinery/quantity.js";
+import {
+  addLists,
+  amountOf,
+  findExceededResources,
+  listOf,
+  maskList,
+  type ResourceList,
+  sortedAmounts,
+  subtractLists,
+  withoutZeros,
+} from "../../../resource-list.js";
+import { coveredBy, type QuotaEvaluator, type QuotaFacts, type QuotaRequest } from "./evaluator.js";
+
+/** A refusal; its text follows `is forbidden: `. */
+interface QuotaRefusal {
+  readonly refused: string;
+}
+
+/** The new status.used of a quota. */
+interface Charge {
+  readonly quota: KubeObject;
+  readonly used: ResourceList;
+}
+
+const print = (list: ResourceList): string =>
+  sortedAmounts(list)
+    .map(([name, amount]) => `${name}=${amount}`)
+    .join(",");
+
+/** The charges of a write, none when it changes no usage; or why it is refused. `quotas` are the current ones of its namespace. */
+export function chargeQuotas(evaluator: QuotaEvaluator, quotas: readonly KubeObject[], request: QuotaRequest, facts: QuotaFacts): Charge[] | QuotaRefusal {
+  if (!evaluator.handles(request)) return [];
+  const { object, old } = request;
+  const pertinent: KubeObject[] = [];
+  for (const quota of quotas) {
+    const hard = listOf(quota.status?.hard);
+    const measured = evaluator.matching(Object.keys(hard), facts);
+    if (measured.length === 0 || !coveredBy(evaluator, quota.spec, object)) continue;
+    const missing = evaluator.missing?.(measured, object);
+    if (missing !== undefined) return { refused: `failed quota: ${quota.metadata.name}: ${missing}` };
+    if (measured.some((name) => amountOf(quota.status?.used, name) === undefined))
+      return { refused: `status unknown for quota: ${quota.metadata.name}, resources: ${measured.sort().join(",")}` };
+    pertinent.push(quota);
+  }
+  const usage = evaluator.usage(object, facts);
+  const negative = Object.keys(usage).filter((name) => signQuantity(usage[name] as string) < 0);
+  if (negative.length > 0) return { refused: `quota usage is negative for resource(s): ${negative.sort().join(",")}` };
+  // Usage of the old object is already charged to the quotas that matched it.
+  const more = old ? subtractLists(usage, evaluator.usage(old, facts)) : usage;
+  const charges: Charge[] = [];
+  for (const quota of pertinent) {
+    const hard = listOf(quota.status?.hard);
+    const delta = withoutZeros(old && coveredBy(evaluator, quota.spec, old) ? more : usage);
+    const requested = maskList(delta, Object.keys(hard));
+    if (Object.keys(requested).length === 0) continue;
+    const before = listOf(quota.status?.used);
+    const used = addLists(before, requested);
+    // Status updates by controllers are charged, but never refused.
+    const over = request.subresource === "status" ? [] : findExceededResources(maskList(used, Object.keys(requested)), hard);
+    if (over.length > 0) {
+      const [wanted, had, limit] = [requested, before, hard].map((list) => print(maskList(list, over)));
+      return { refused: `exceeded quota: ${quota.metadata.name}, requested: ${wanted}, used: ${had}, limited: ${limit}` };
+    }
+    charges.push({ quota, used });
+  }
+  return charges;
+}

@@ -1,0 +1,78 @@
+/** How a resource's objects are charged to quotas. Source: apiserver pkg/quota/v1 (interfaces.go, generic/evaluator.go). */
+import type { KubeObject } from "../../../object.js";
+import type { ResourceList } from "../../../resource-list.js";
+import type { ResourceQuotaSpec, ScopedResourceSelectorRequirement } from "../../../schema/api/core.v1.js";
+
+export type ScopeRequirement = ScopedResourceSelectorRequirement;
+
+/** The parts of a write that quotas need. */
+export interface QuotaRequest {
+  readonly operation: "CREATE" | "UPDATE";
+  readonly subresource: string;
+  readonly object: KubeObject;
+  /** Undefined on creates. */
+  readonly old: KubeObject | undefined;
+}
+
+/** Data of the cluster that evaluators may use. */
+export interface QuotaFacts {
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+  deviceClasses(): readonly KubeObject[];
+  pod(namespace: string, name: string): KubeObject | undefined;
+  resourceClaims(namespace: string): readonly KubeObject[];
+}
+
+export interface QuotaEvaluator {
+  readonly group: string;
+  readonly resource: string;
+  /** Whether such a write can change the usage. */
+  handles(request: QuotaRequest): boolean;
+  /** The resources of a quota that this evaluator measures. */
+  matching(names: readonly string[], facts: QuotaFacts): string[];
+  /** Why an object is refused because it lacks a required value; undefined when nothing is missing. */
+  missing?(required: readonly string[], object: KubeObject): string | undefined;
+  /** Whether a scope matches the object. Without this function no scope matches. */
+  inScope?(scope: ScopeRequirement, object: KubeObject): boolean;
+  usage(object: KubeObject, facts: QuotaFacts): ResourceList;
+}
+
+/** `count/pods`, `count/deployments.apps`. */
+export const objectCountName = (group: string, resource: string): string => `count/${resource}${group ? `.${group}` : ""}`;
+
+/** An evaluator that counts objects, also under an older quota name where there is one. */
+export function countEvaluator(group: string, resource: string, alias?: string): QuotaEvaluator {
+  const names = [objectCountName(group, resource), ...(alias ? [alias] : [])];
+  const usage: ResourceList = Object.fromEntries(names.map((name) => [name, "1"]));
+  return {
+    group,
+    resource,
+    handles: ({ operation, subresource }) => operation === "CREATE" && subresource === "",
+    matching: (wanted) => wanted.filter((name) => names.includes(name)),
+    usage: () => usage,
+  };
+}
+
+/** A quota's scopes, from both of its fields. */
+const scopesOf = (spec: Partial<ResourceQuotaSpec> | undefined): ScopeRequirement[] => [
+  ...(spec?.scopes ?? []).map((scopeName) => ({ scopeName, operator: "Exists" })),
+  ...(spec?.scopeSelector?.matchExpressions ?? []),
+];
+
+/** Whether all scopes of a quota match the object. */
+export const coveredBy = (evaluator: QuotaEvaluator, spec: Partial<ResourceQuotaSpec> | undefined, object: KubeObject): boolean =>
+  scopesOf(spec).every((scope) => evaluator.inScope?.(scope, object) ?? false);
+
+/** Whether a scope with values matches the one value that an object has for it (or none). Source: ScopedResourceSelectorRequirementsAsSelector. */
+export function scopeSelects({ operator, values = [] }: ScopeRequirement, value: string | undefined): boolean {
+  switch (operator) {
+    case "In":
+      return value !== undefined && values.includes(value);
+    case "NotIn":
+      return value === undefined || !values.includes(value);
+    case "DoesNotExist":
+      return value === undefined;
+    default:
+      return operator === "Exists" && value !== undefined;
+  }
+}

@@ -1,0 +1,32 @@
+/** Measures how much of a quota's resources a namespace uses. Source: apiserver pkg/quota/v1 CalculateUsage, generic CalculateUsageStats. */
+import type { KubeObject } from "../../../object.js";
+import { addQuantity, formatQuantity, parseQuantity, type Quantity } from "../../../../machinery/quantity.js";
+import type { ResourceList } from "../../../resource-list.js";
+import type { ResourceQuotaSpec } from "../../../schema/api/core.v1.js";
+import { coveredBy, type QuotaEvaluator, type QuotaFacts } from "./evaluator.js";
+
+const ZERO = parseQuantity("0");
+
+/** A resource and its objects in the quota's namespace; the objects are read only when the quota needs them. */
+export interface QuotaResource {
+  readonly evaluator: QuotaEvaluator;
+  objects(): readonly KubeObject[];
+}
+
+/** The usage by name, for the names in `hard` that an evaluator measures. */
+export function calculateUsage(spec: Partial<ResourceQuotaSpec>, resources: readonly QuotaResource[], facts: QuotaFacts): ResourceList {
+  const hard = Object.keys(spec.hard ?? {});
+  // Sums are formatted once, at the end: a namespace may have thousands of pods.
+  const used = new Map<string, Quantity>();
+  for (const { evaluator, objects } of resources) {
+    const names = evaluator.matching(hard, facts);
+    if (names.length === 0) continue;
+    for (const name of names) if (!used.has(name)) used.set(name, ZERO);
+    for (const object of objects()) {
+      if (!coveredBy(evaluator, spec, object)) continue;
+      const usage = evaluator.usage(object, facts);
+      for (const name of names) if (usage[name] !== undefined) used.set(name, addQuantity(used.get(name) as Quantity, usage[name]));
+    }
+  }
+  return Object.fromEntries([...used].map(([name, amount]) => [name, formatQuantity(amount)]));
+}

@@ -1,0 +1,94 @@
+/** Source: pkg/quota/v1/evaluator/core/resource_claims.go; the mapping of names is from dynamic-resource-allocation/deviceclass/extendedresourcecache. */
+import type { KubeObject } from "../../../object.js";
+import { addQuantity, compareQuantity, formatQuantity, signQuantity, subQuantity } from "../../../../machinery/quantity.js";
+import type { ResourceList } from "../../../resource-list.js";
+import type { DeviceRequest, DeviceSubRequest, ExactDeviceRequest } from "../../../schema/api/resource.v1.js";
+import { type QuotaEvaluator, objectCountName, type QuotaFacts } from "./evaluator.js";
+import { isExtendedQuotaName, podUsage } from "./pods.js";
+
+const GROUP = "resource.k8s.io";
+const COUNT = objectCountName(GROUP, "resourceclaims");
+/** The part after a device class's name: `gpu.deviceclass.resource.k8s.io/devices`. */
+const DEVICES = ".deviceclass.resource.k8s.io/devices";
+/** The part before the name when pods request the class as an extended resource. */
+const IMPLICIT = "requests.deviceclass.resource.kubernetes.io/";
+const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
+/** The maximum number of devices in a claim (AllocationResultsMaxSize): the charge for "all devices". */
+const MOST_DEVICES = 32;
+
+const created = (o: KubeObject): number => Date.parse(o.metadata.creationTimestamp ?? "") || 0;
+
+/** The extended resource of a device class; "" for none. */
+const extendedResourceOf = (facts: QuotaFacts, className: string): string =>
+  facts.deviceClasses().find((c) => c.metadata.name === className)?.spec?.extendedResourceName ?? "";
+
+/** Whether a device class provides a resource, by its own name or by the implicit one. */
+const isDeviceResource = (facts: QuotaFacts, resource: string): boolean =>
+  facts.deviceClasses().some((c) => c.spec?.extendedResourceName === resource || `requests.${resource}` === IMPLICIT + c.metadata.name);
+
+const devicesOf = ({ allocationMode, count }: Partial<ExactDeviceRequest & DeviceSubRequest>): number =>
+  allocationMode === "ExactCount" ? (count ?? 0) : allocationMode === "All" ? MOST_DEVICES : 0;
+
+/** The number of devices by class; for alternatives the maximum of each class. */
+function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string, number> {
+  const out = new Map<string, number>();
+  if (firstAvailable?.length) {
+    for (const sub of firstAvailable) {
+      const n = devicesOf(sub);
+      if (n > (out.get(sub.deviceClassName ?? "") ?? 0)) out.set(sub.deviceClassName ?? "", n);
+    }
+  } else if (exactly) out.set(exactly.deviceClassName ?? "", devicesOf(exactly));
+  return out;
+}
+
+/**
+ * If a claim was made for an extended resource of a pod, the pod is already charged for these devices: returns this charge, after checking that the claim is
+ * really the pod's.
+ */
+function paidByPod(claim: KubeObject, facts: QuotaFacts): ResourceList {
+  const { annotations, ownerReferences, namespace = "", name } = claim.metadata;
+  const owner = ownerReferences?.find((ref) => ref.controller);
+  if (annotations?.[EXTENDED_CLAIM] !== "true" || owner?.kind !== "Pod" || owner.apiVersion !== "v1") return {};
+  const pod = facts.pod(namespace, owner.name);
+  if (pod?.metadata.uid !== owner.uid) return {};
+  const said: string | undefined = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
+  if (said !== undefined) return said === name ? podUsage(pod, facts.now) : {};
+  // The pod's status does not name its claim yet, so its oldest claim counts.
+  const rivals = facts
+    .resourceClaims(namespace)
+    .filter((c) => c.metadata.annotations?.[EXTENDED_CLAIM] === "true" && c.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === owner.uid));
+  const earlier = (c: KubeObject): boolean => created(c) < created(claim) || (created(c) === created(claim) && (c.metadata.name ?? "") < (name ?? ""));
+  return rivals.some(earlier) ? {} : podUsage(pod, facts.now);
+}
+
+function usage(claim: KubeObject, facts: QuotaFacts): ResourceList {
+  const out: Record<string, string> = { [COUNT]: "1" };
+  for (const request of (claim.spec?.devices?.requests ?? []) as DeviceRequest[])
+    for (const [className, n] of devicesByClass(request)) out[className + DEVICES] = formatQuantity(addQuantity(out[className + DEVICES] ?? "0", n));
+  const paid = paidByPod(claim, facts);
+  for (const [name, amount] of Object.entries(out)) {
+    const className = name.endsWith(DEVICES) ? name.slice(0, -DEVICES.length) : "";
+    if (!className) continue;
+    const extended = extendedResourceOf(facts, className);
+    for (const alias of [IMPLICIT + className, ...(extended ? [`requests.${extended}`] : [])]) {
+      const rest = paid[alias] === undefined ? amount : formatQuantity(subQuantity(amount, paid[alias]));
+      if (signQuantity(rest) > 0) out[alias] = out[alias] !== undefined && compareQuantity(out[alias], rest) > 0 ? out[alias] : rest;
+    }
+  }
+  return out;
+}
+
+export const resourceClaimEvaluator: QuotaEvaluator = {
+  group: GROUP,
+  resource: "resourceclaims",
+  handles: ({ subresource }) => subresource === "",
+  matching: (names, facts) =>
+    names.filter(
+      (name) =>
+        name === COUNT ||
+        name.endsWith(DEVICES) ||
+        (name.startsWith(IMPLICIT) && extendedResourceOf(facts, name.slice(IMPLICIT.length)) !== "") ||
+        (isExtendedQuotaName(name) && isDeviceResource(facts, name.slice("requests.".length))),
+    ),
+  usage,
+};

@@ -1,0 +1,47 @@
+/** Secret. Sources: pkg/registry/core/secret, pkg/apis/core/v1 conversion (stringData) and defaults. */
+import { define } from "../../../machinery/exact.js";
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import { builtInKind } from "../../builtin.js";
+import { validateSecret, validateSecretUpdate } from "./validate.js";
+import { tlsPairProblem } from "./warnings.js";
+
+const COLUMNS = [
+  column(
+    "Type",
+    "string",
+    "Used to facilitate programmatic handling of secret data. More info: https://kubernetes.io/docs/concepts/configuration/secret/#secret-types",
+  ),
+  column(
+    "Data",
+    "string",
+    "Data contains the secret data. Each key must consist of alphanumeric characters, '-', '_' or '.'. The serialized form of the secret data is a base64 encoded string, representing the arbitrary (possibly non-string) data value here. Described in https://tools.ietf.org/html/rfc4648#section-4",
+  ),
+  AGE_COLUMN,
+];
+
+/** stringData is write-only: its values replace those in data, and it is never stored. */
+function defaults(object: KubeObject): void {
+  if (!object.type) object.type = "Opaque";
+  const plain: Record<string, string> | undefined = object.stringData;
+  if (plain && Object.keys(plain).length > 0) {
+    object.data ??= {};
+    for (const [key, value] of Object.entries(plain)) define(object.data, key, Buffer.from(value, "utf8").toString("base64"));
+  }
+  delete object.stringData;
+}
+
+export const secret: Kind = {
+  ...builtInKind("v1", "Secret"),
+  namespaced: true,
+  defaults,
+  prepareForUpdate(object, old) {
+    if (!object.type) object.type = old.type;
+  },
+  validate: validateSecret,
+  validateUpdate: validateSecretUpdate,
+  warnings: (object) => (object.type === "kubernetes.io/tls" ? tlsPairProblem(object.data?.["tls.crt"], object.data?.["tls.key"]) : []),
+  selectable: { type: (o) => o.type ?? "" },
+  printer: objectPrinter(COLUMNS, (o) => [o.type ?? "", Object.keys(o.data ?? {}).length]),
+};

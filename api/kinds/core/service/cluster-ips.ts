@@ -1,0 +1,88 @@
+/** clusterIP, clusterIPs, ipFamilies and ipFamilyPolicy. Source: pkg/apis/core/validation ValidateServiceClusterIPsRelatedFields and the update checks. */
+import { duplicate, type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
+import { isIPv6String, isValidIPForLegacyField } from "../../../machinery/ip.js";
+import { isHeadless, type PartialServiceSpec } from "./types.js";
+
+const FAMILIES = ["IPv4", "IPv6"];
+const POLICIES = ["PreferDualStack", "RequireDualStack", "SingleStack"];
+
+/** The allocation of addresses also calls this, before it fills in the families. */
+export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialServiceSpec): FieldError[] {
+  if (spec.type === "ExternalName") return [];
+  const out: FieldError[] = [];
+  const ips = spec.clusterIPs ?? [];
+  const families = spec.ipFamilies ?? [];
+  const field = "spec.clusterIPs";
+  if (spec.clusterIP) {
+    if (ips.length === 0) out.push(required(field));
+    else if (ips[0] !== spec.clusterIP) out.push(invalid(field, ips, "first value must match `clusterIP`"));
+  } else if (ips.length > 0) out.push(invalid(field, ips, "must be empty when `clusterIP` is not specified"));
+
+  for (const [i, family] of families.entries()) {
+    if (!FAMILIES.includes(family)) out.push(notSupported(`spec.ipFamilies[${i}]`, family, FAMILIES));
+    if (families.indexOf(family) < i) out.push(duplicate(`spec.ipFamilies[${i}]`, family));
+  }
+  if ((spec.ipFamilyPolicy ?? null) !== null && !POLICIES.includes(spec.ipFamilyPolicy as string))
+    out.push(notSupported("spec.ipFamilyPolicy", spec.ipFamilyPolicy, POLICIES));
+
+  let bad = false;
+  for (const [i, ip] of ips.entries()) {
+    if (i === 0 && ip === "None") {
+      if (ips.length > 1) {
+        bad = true;
+        out.push(invalid(field, ips, "'None' must be the first and only value"));
+      }
+      continue;
+    }
+    const found = isValidIPForLegacyField(`${field}[${i}]`, ip, true, old?.clusterIPs ?? []);
+    bad ||= found.length > 0;
+    out.push(...found);
+  }
+  if (ips.length > 2) out.push(invalid(field, ips, "may only hold up to 2 values"));
+  // After an invalid address, further checks would only add confusing errors.
+  if (bad) return out;
+  if (ips.length > 1) {
+    const dual = ips.some(isIPv6String) && !ips.every(isIPv6String);
+    if (!dual) out.push(invalid(field, ips, "may specify no more than one IP for each IP family"));
+  }
+  if (!isHeadless(spec)) {
+    for (const [i, ip] of ips.entries()) {
+      if (families[i] === "IPv4" && isIPv6String(ip)) out.push(invalid(`${field}[${i}]`, ip, `expected an IPv4 value as indicated by \`ipFamilies[${i}]\``));
+      if (families[i] === "IPv6" && !isIPv6String(ip)) out.push(invalid(`${field}[${i}]`, ip, `expected an IPv6 value as indicated by \`ipFamilies[${i}]\``));
+    }
+  }
+  return out;
+}
+
+const ONCE = "may not change once set";
+
+function releasedSecondary(spec: PartialServiceSpec, what: string): FieldError[] {
+  if (spec.ipFamilyPolicy === "SingleStack") return [];
+  return [invalid("spec.ipFamilyPolicy", spec.ipFamilyPolicy, `must be set to 'SingleStack' when releasing the secondary ${what}`)];
+}
+
+/** An update may add addresses, or release them with SingleStack, but never replace them. */
+export function validateClusterIPsUpdate(old: PartialServiceSpec, spec: PartialServiceSpec): FieldError[] {
+  if (spec.type === "ExternalName" || old.type === "ExternalName" || (isHeadless(old) && isHeadless(spec))) return [];
+  const before = old.clusterIPs ?? [];
+  const after = spec.clusterIPs ?? [];
+  if (before.length === after.length) return before.flatMap((ip, i) => (ip === after[i] ? [] : [invalid(`spec.clusterIPs[${i}]`, after, ONCE)]));
+  const out: FieldError[] = [];
+  if (after.length === 0) out.push(invalid("spec.clusterIPs[0]", after, "primary clusterIP can not be unset"));
+  if (before.length > 0 && after.length > 0 && before[0] !== after[0]) out.push(invalid("spec.clusterIPs[0]", after, ONCE));
+  if (before.length > after.length && after.length === 1) out.push(...releasedSecondary(spec, "clusterIP"));
+  return out;
+}
+
+export function validateIPFamiliesUpdate(old: PartialServiceSpec, spec: PartialServiceSpec): FieldError[] {
+  if (spec.type === "ExternalName" || old.type === "ExternalName" || isHeadless(old) || isHeadless(spec)) return [];
+  const before = old.ipFamilies ?? [];
+  const after = spec.ipFamilies ?? [];
+  if (before.length === after.length) return before.flatMap((family, i) => (family === after[i] ? [] : [invalid("spec.ipFamilies[0]", after, ONCE)]));
+  const out: FieldError[] = [];
+  if (before.length > after.length && !spec.clusterIPs?.length) out.push(invalid("spec.ipFamilies[0]", after, "primary ipFamily can not be unset"));
+  // Upstream's error shows clusterIPs as the value by mistake.
+  if (before.length > 0 && after.length > 0 && before[0] !== after[0]) out.push(invalid("spec.ipFamilies[0]", spec.clusterIPs ?? null, ONCE));
+  if (before.length > after.length && after.length === 1) out.push(...releasedSecondary(spec, "ipFamily"));
+  return out;
+}

@@ -1,0 +1,90 @@
+/**
+ * Chooses the IP families of a Service, before addresses are allocated, on create and on update. Source: pkg/registry/core/service/storage/alloc.go
+ * initIPFamilyFields.
+ */
+import { type FieldError, invalid } from "../../../machinery/field.js";
+import type { KubeObject } from "../../object.js";
+import { isIPv4String, isIPv6String } from "../../../machinery/ip.js";
+import { validateClusterIPFields } from "./cluster-ips.js";
+import { type PartialServiceSpec, sameStrings } from "./types.js";
+
+/** "IPv4" or "IPv6". */
+export type IPFamily = string;
+
+const POLICY = "spec.ipFamilyPolicy";
+const other = (family: IPFamily): IPFamily => (family === "IPv4" ? "IPv6" : "IPv4");
+const familyOf = (ip: string): IPFamily => (isIPv4String(ip) ? "IPv4" : isIPv6String(ip) ? "IPv6" : "unknown");
+const fewer = (now: readonly string[] | undefined, before: readonly string[] | undefined): boolean =>
+  (now?.length ?? 0) > 0 && (now?.length ?? 0) < (before?.length ?? 0);
+
+/** Whether an update leaves the families of a PreferDualStack Service unchanged. */
+function unchanged(spec: PartialServiceSpec, before: PartialServiceSpec | undefined): boolean {
+  return (
+    before !== undefined &&
+    spec.ipFamilyPolicy === "PreferDualStack" &&
+    (before.ipFamilyPolicy ?? "PreferDualStack") === "PreferDualStack" &&
+    before.type === spec.type &&
+    ["ClusterIP", "NodePort", "LoadBalancer"].includes(spec.type ?? "") &&
+    sameStrings(before.clusterIPs, spec.clusterIPs) &&
+    sameStrings(before.ipFamilies, spec.ipFamilies)
+  );
+}
+
+function releaseSecondary(spec: PartialServiceSpec, before: PartialServiceSpec): FieldError[] {
+  if (spec.ipFamilyPolicy !== "SingleStack") {
+    return [
+      ...(fewer(spec.clusterIPs, before.clusterIPs) ? [invalid(POLICY, spec.ipFamilyPolicy, "must be 'SingleStack' to release the secondary cluster IP")] : []),
+      ...(fewer(spec.ipFamilies, before.ipFamilies) ? [invalid(POLICY, spec.ipFamilyPolicy, "must be 'SingleStack' to release the secondary IP family")] : []),
+    ];
+  }
+  if (sameStrings(before.clusterIPs, spec.clusterIPs)) spec.clusterIPs = spec.clusterIPs?.slice(0, 1);
+  if (sameStrings(before.ipFamilies, spec.ipFamilies)) spec.ipFamilies = spec.ipFamilies?.slice(0, 1);
+  return [];
+}
+
+/**
+ * Fills in `ipFamilyPolicy` and `ipFamilies`, in place. `configured` are the cluster's families, the primary one first. Its findings end the request with a
+ * 422, without further validation.
+ */
+export function initIPFamilies(object: KubeObject, old: KubeObject | undefined, configured: readonly IPFamily[]): FieldError[] {
+  const spec: PartialServiceSpec = object.spec ?? {};
+  const before: PartialServiceSpec | undefined = old?.spec;
+  if (spec.type === "ExternalName" || unchanged(spec, before)) return [];
+  const headlessWithoutSelector = spec.clusterIP === "None" && Object.keys(spec.selector ?? {}).length === 0;
+  spec.ipFamilyPolicy ??= before?.ipFamilyPolicy ?? (headlessWithoutSelector ? "RequireDualStack" : "SingleStack");
+  const fields = validateClusterIPFields(spec, before);
+  if (fields.length > 0) return fields;
+
+  const out: FieldError[] = before ? releaseSecondary(spec, before) : [];
+  if (spec.ipFamilyPolicy === "SingleStack") {
+    const text = (what: string): string => `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`;
+    if (spec.clusterIPs?.length === 2) out.push(invalid(POLICY, spec.ipFamilyPolicy, text("cluster IPs")));
+    if (spec.ipFamilies?.length === 2) out.push(invalid(POLICY, spec.ipFamilyPolicy, text("IP families")));
+  }
+  const families = [...(spec.ipFamilies ?? [])];
+  for (const [i, ip] of (spec.clusterIPs ?? []).entries()) {
+    if (ip === "None") break;
+    if (i < families.length) continue;
+    const family = familyOf(ip);
+    if (configured.includes(family)) families.push(family);
+    else out.push(invalid(`spec.clusterIPs[${i}]`, spec.clusterIPs, `${family} is not configured on this cluster`));
+  }
+  if (out.length > 0) return out;
+
+  if (headlessWithoutSelector) {
+    // A headless Service without a selector may have both families, whatever the cluster has: its endpoints are not managed by the cluster.
+    if (families.length === 0) families.push(configured[0] as IPFamily);
+    if (families.length < 2 && spec.ipFamilyPolicy !== "SingleStack") families.push(other(families[0] as IPFamily));
+    spec.ipFamilies = families;
+    return [];
+  }
+  if (spec.ipFamilyPolicy === "RequireDualStack" && configured.length < 2)
+    out.push(invalid(POLICY, spec.ipFamilyPolicy, "this cluster is not configured for dual-stack services"));
+  for (const [i, family] of families.entries())
+    if (!configured.includes(family)) out.push(invalid(`spec.ipFamilies[${i}]`, family, "not configured on this cluster"));
+  if (out.length > 0) return out;
+  if (families.length === 0) families.push(configured[0] as IPFamily);
+  if (spec.ipFamilyPolicy !== "SingleStack" && families.length === 1 && configured.length === 2) families.push(other(families[0] as IPFamily));
+  spec.ipFamilies = families;
+  return [];
+}

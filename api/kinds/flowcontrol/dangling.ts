@@ -1,0 +1,24 @@
+/** The condition of a flow schema about its priority level. Source: apiserver pkg/util/flowcontrol/apf_controller.go presyncFlowSchemaStatus. */
+import { quote } from "../../machinery/field.js";
+import type { KubeObject } from "../object.js";
+import { formatTime } from "../time.js";
+
+interface DanglingCondition {
+  readonly type?: string;
+  readonly status?: string;
+  readonly lastTransitionTime?: string | null;
+  readonly reason?: string;
+  readonly message?: string;
+}
+
+/** The condition that a flow schema should have; its current one when that is equal. */
+export function danglingCondition(schema: KubeObject, exists: boolean, now: number): DanglingCondition {
+  const name = schema.spec?.priorityLevelConfiguration?.name ?? "";
+  const current = (schema.status?.conditions as DanglingCondition[] | undefined)?.find((c) => c.type === "Dangling");
+  const status = exists ? "False" : "True";
+  const reason = exists ? "Found" : "NotFound";
+  const what = exists ? "and it exists" : "but there is no such object";
+  const message = `This FlowSchema references the PriorityLevelConfiguration object named ${quote(name)} ${what}`;
+  if (current?.status === status && current.reason === reason && current.message === message) return current;
+  return { type: "Dangling", status, lastTransitionTime: formatTime(now), reason, message };
+}

@@ -1,0 +1,266 @@
+import type { FieldError } from "../machinery/field.js";
+import type { KubeObject } from "./object.js";
+import type { Release } from "./releases/index.js";
+import type { KindSchema } from "./schema/schema.js";
+
+/** Verbs that a resource can serve, as discovery spells them. */
+export type Verb = "create" | "delete" | "deletecollection" | "get" | "list" | "patch" | "update" | "watch";
+
+/** All verbs, for kinds that support every one. */
+export const ALL_VERBS: readonly Verb[] = ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"];
+
+/** One column of `kubectl get`, as in metav1.TableColumnDefinition. */
+export interface TableColumn {
+  readonly name: string;
+  readonly type: "string" | "integer" | "number" | "boolean" | "date";
+  readonly format?: string;
+  /** 0: always shown, 1: only with `-o wide`. */
+  readonly priority?: number;
+  readonly description?: string;
+}
+
+/** Data that printing a row may need. */
+export interface PrintContext {
+  /** Milliseconds since the epoch, from the cluster's clock: ages count from here. */
+  readonly now: number;
+}
+
+/** The table of a kind in `kubectl get`. Source: pkg/printers/internalversion. */
+export interface Printer {
+  readonly columns: readonly TableColumn[];
+  /** The order of a list's rows, when they are not sorted by name. */
+  order?(a: KubeObject, b: KubeObject): number;
+  /** Cells in the order of `columns`; a row may have conditions (a finished pod has `{type:"Completed",status:"True",reason,message}`). */
+  row(object: KubeObject, ctx: PrintContext): { readonly cells: readonly (string | number | boolean | null)[]; readonly conditions?: readonly object[] };
+}
+
+/** Data of the request and the cluster that a strategy may need. Pure functions get them only through this. */
+export interface PrepareContext {
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+  readonly user: string;
+  /** The cluster's version of Kubernetes, on creates only. Absent: the newest. */
+  readonly release?: Release;
+  /** Further data about the user, on creates only. */
+  readonly uid?: string;
+  readonly groups?: readonly string[];
+  readonly extra?: Readonly<Record<string, readonly string[]>>;
+  /** Adds a warning about the client's object, on creates only; absent where warnings are not returned. */
+  warn?(text: string): void;
+}
+
+/**
+ * Fields that a write ignores, so that no manager gets to own them. Each stands for all fields below it. Source: the strategies' GetResetFields and, for
+ * `pods/resize` and the like, the filters of the storage.
+ */
+export interface FieldRules {
+  /** Fields that the strategy resets. Default: the status on writes of the object, the spec on writes of the status. */
+  readonly resetFields?: readonly (readonly string[])[];
+  /** The only fields that count, where upstream lists these instead; `*` is any item. */
+  readonly onlyFields?: readonly (readonly string[])[];
+}
+
+/** Status, or another subresource that is a view of the same object (`ephemeralcontainers`, `resize`, `approval`, `finalize`). */
+export interface ViewSubresource extends FieldRules {
+  readonly name: string;
+  readonly verbs: readonly Verb[];
+  /** Never returned as a table. */
+  readonly tableless?: true;
+  /** Keeps the fields of `object` that the subresource may change, and resets all others to `old`. May edit `object` in place. */
+  prepareForUpdate(object: KubeObject, old: KubeObject, ctx: PrepareContext): void;
+  validateUpdate(object: KubeObject, old: KubeObject): FieldError[];
+  /** Warnings of the subresource's strategy. */
+  warningsOnUpdate?(object: KubeObject, old: KubeObject): string[];
+}
+
+/** `/scale`: the fields with replicas and selector. */
+export interface ScaleSubresource {
+  /** Default `spec`, `replicas`. */
+  readonly replicasPath?: readonly string[];
+  /** The path by apiVersion for kinds with several versions, null for versions without scale. */
+  readonly replicasPaths?: Readonly<Record<string, readonly string[] | null>>;
+  /** Why an object has no scale, with Go's message: in custom objects the fields may have any type. */
+  fault?(object: KubeObject): string | undefined;
+  /** Undefined where the field is absent; built-in kinds have a default for it. */
+  getReplicas(object: KubeObject): number | undefined;
+  setReplicas(object: KubeObject, replicas: number): void;
+  getStatusReplicas(object: KubeObject): number;
+  /** The label selector in its string form. */
+  getSelector(object: KubeObject): string;
+}
+
+/** Grace periods on deletion; only pods have them. */
+export interface GracefulDeletion {
+  /**
+   * The grace period in seconds; undefined to delete at once. `requested` is DeleteOptions.gracePeriodSeconds.
+   * Source: pkg/registry/core/pod strategy CheckGracefulDelete.
+   */
+  gracePeriod(object: KubeObject, requested: number | undefined): number | undefined;
+}
+
+/**
+ * How a kind converts to and from the stored version. Both functions are pure and return new objects, which may share parts with the given one. Converting
+ * there and back loses nothing that the version can express.
+ */
+export interface StoredAs {
+  /** The stored kind, with the same resource name; it has no `storedAs` itself. */
+  readonly kind: Kind;
+  toStored(object: KubeObject): KubeObject;
+  fromStored(object: KubeObject): KubeObject;
+}
+
+/** The versions of a custom kind. Each stored object says which version it has, because the storage version can change. */
+export interface Versions {
+  /** By `apiVersion`; finds versions that are not served, too. */
+  find(apiVersion: string): Kind | undefined;
+  /** All versions, in the definition's order. */
+  readonly all: readonly Kind[];
+  /** Calls the conversion webhook; absent where versions differ only in their schemas. If it rejects, the request fails. */
+  readonly convert?: Conversion;
+}
+
+/** Converts an object to another version. The result is not validated with the version's schema. */
+export type Conversion = (object: KubeObject, apiVersion: string) => Promise<KubeObject>;
+
+/**
+ * The definition of one kind: discovery, OpenAPI, tables, decoding, validation, subresources and storage keys all derive from it.
+ * All hooks are pure; `prepare…` and `defaults` may edit their object, `validate…` must not.
+ * Order in the pipeline (registry.BeforeCreate / BeforeUpdate): decode → defaults → mutating admission → prepareFor… → validate… → canonicalise.
+ */
+export interface Kind extends FieldRules {
+  readonly group: string;
+  readonly version: string;
+  readonly kind: string;
+  /** Plural resource name. */
+  readonly resource: string;
+  readonly singular: string;
+  readonly shortNames?: readonly string[];
+  readonly categories?: readonly string[];
+  readonly namespaced: boolean;
+  /** Default `ALL_VERBS`. */
+  readonly verbs?: readonly Verb[];
+  /** The schema of its objects. */
+  readonly schema: KindSchema;
+  /** etcd's path below /registry when it is not the plural: `services/specs`, `minions`. Without slashes at the ends. */
+  readonly storagePath?: string;
+  /** The kind of the list when it is not kind + "List". */
+  readonly listKind?: string;
+  /** Objects are not stored but computed for each read (ComponentStatus), by a hook of the resource in the pipeline. They are read-only. */
+  readonly computed?: true;
+  /** The version that upstream stores, when it is not served: the hash in discovery depends on it. Source: default_storage_factory_builder.go. */
+  readonly storageVersion?: string;
+  /** The JSON that upstream stores, when it does not store the object as protobuf: the size limit of etcd applies to it. */
+  readonly storedJson?: (object: KubeObject) => KubeObject;
+  /** Reads bypass the watch cache, which changes details of their answers. Source: pkg/kubeapiserver DefaultWatchCacheSizes. */
+  readonly uncached?: true;
+  /** Absent where the kind is the stored version. All other hooks get objects in the kind's own version. Source: runtime.Scheme's conversions. */
+  readonly storedAs?: StoredAs;
+  /** Only for custom kinds. */
+  readonly versions?: Versions;
+
+  /** Sets the defaults of upstream's SetDefaults functions. Idempotent. Runs on creates, updates, patches and apply. */
+  defaults?(object: KubeObject): void;
+  /** Why an object cannot be converted to upstream's internal type, with Go's message; undefined when it can. Such a body cannot be decoded. */
+  conversionFault?(object: KubeObject): string | undefined;
+  /** Annotations that are fields of upstream's internal type: answers with metadata only do not show them. Source: conversion.go. */
+  readonly hiddenAnnotations?: readonly string[];
+  /** A rule for the object's name; default is DNS subdomain. Returns the errors, [] for a valid name. `prefix` when the name is a generateName. */
+  validateName?(name: string, prefix: boolean, object?: KubeObject): string[];
+  /**
+   * For kinds whose metadata has other rules: "plain" does not check the names of finalizers (ValidateObjectMeta of apimachinery), "apart" validates metadata
+   * only when there are no other errors, and accepts any name that is a path segment.
+   */
+  readonly metadataRules?: "plain" | "apart";
+  /** An object without a name gets a UID as its name; only LimitRange's strategy does this. */
+  readonly namelessGetsUid?: boolean;
+  /**
+   * Clears fields that a client may not set on create (mostly the status), sets the first generation and so on. Default: drops the status of kinds with a
+   * status subresource.
+   */
+  prepareForCreate?(object: KubeObject, ctx: PrepareContext): void;
+  /** The defaults that upstream adds when it reads a new object back from storage, based on values of the strategy. Runs after validation. */
+  readBack?(object: KubeObject): void;
+  /** Default: the status from `old`, for kinds with a status subresource. The pipeline raises the generation (see `generation`). */
+  prepareForUpdate?(object: KubeObject, old: KubeObject, ctx: PrepareContext): void;
+  /** Validates everything except metadata, which the pipeline validates for all kinds: `found` has the findings on it. */
+  validate?(object: KubeObject, found?: readonly FieldError[]): FieldError[];
+  /** Validates the update itself (immutable fields) and, where upstream does, the object as well. */
+  validateUpdate?(object: KubeObject, old: KubeObject): FieldError[];
+  /** Texts for Warning headers. `old` is set on updates. */
+  warnings?(object: KubeObject, old?: KubeObject): string[];
+  /**
+   * When metadata.generation changes: "spec" raises it for any change outside of metadata and status; "none" leaves it unset;
+   * a function decides itself (for Deployments, annotations count too).
+   */
+  readonly generation?: "spec" | "none" | ((object: KubeObject, old: KubeObject) => boolean);
+  /** Upstream's AllowUnconditionalUpdate: accepts a PUT without resourceVersion. Default true. */
+  readonly allowUnconditionalUpdate?: boolean;
+  /** Upstream's AllowCreateOnUpdate: a PUT to a missing name creates the object. Default false. */
+  readonly allowCreateOnUpdate?: boolean;
+  readonly gracefulDeletion?: GracefulDeletion;
+  /** DELETE returns the object (true) or a Status (false or absent). Source: `ReturnDeletedObject` in each registry's storage. */
+  readonly returnDeletedObject?: boolean;
+  /** The propagation policy when the client names none: background by default; "orphan" for the legacy batch kinds. */
+  readonly defaultPropagation?: "background" | "orphan";
+
+  /** A warning on DELETE without a propagation policy. Source: pkg/registry/batch/job/storage. */
+  readonly deleteWarning?: string;
+
+  /** Field selectors besides metadata.name and metadata.namespace, each a function of the object (the zero value as text when absent). */
+  readonly selectable?: Readonly<Record<string, (object: KubeObject) => string>>;
+  /** The error about an unsupported field selector, where the kind has its own text. */
+  readonly unselectable?: (field: string) => string;
+  readonly status?: ViewSubresource | true;
+  readonly scale?: ScaleSubresource;
+  /** Subresources that are views of the same object. */
+  readonly views?: readonly ViewSubresource[];
+  /** Other subresources: discovery lists them; the pipeline finds the handler by name. */
+  readonly connect?: readonly {
+    readonly name: string;
+    readonly kind: string;
+    readonly group?: string;
+    readonly version?: string;
+    readonly verbs: readonly string[];
+    readonly defaults?: Kind["defaults"];
+    /** apiVersions that its body may have besides its own. Source: GroupVersionAcceptor. */
+    readonly accepts?: readonly string[];
+  }[];
+  readonly printer?: Printer;
+  /** The text of a Warning header in every answer. Source: apiserver pkg/endpoints/deprecation. */
+  readonly deprecated?: string;
+}
+
+/** `apps/v1`, or `v1` for the legacy group. */
+export const apiVersionOf = (kind: Pick<Kind, "group" | "version">): string => (kind.group ? `${kind.group}/${kind.version}` : kind.version);
+/** `apps` of `apps/v1`; "" of `v1`. */
+export const groupOf = (apiVersion = ""): string => apiVersion.slice(0, Math.max(apiVersion.lastIndexOf("/"), 0));
+
+/** The kind in its stored version, usually the kind itself. */
+export const storedKind = (kind: Kind): Kind => kind.storedAs?.kind ?? kind;
+
+/** Whether a webhook converts between the versions of a kind, so that reading its objects may have to wait. */
+export const isConvertedOutside = (kind: Kind): boolean => kind.versions?.convert !== undefined;
+
+/** Converts an object between two versions of the same resource. Returns the object itself when both are the same. */
+export function convert(object: KubeObject, from: Kind, to: Kind): KubeObject {
+  if (from === to) return object;
+  const stored = from.storedAs ? from.storedAs.toStored(object) : object;
+  return to.storedAs ? to.storedAs.fromStored(stored) : stored;
+}
+
+/** Storage prefix with slashes at both ends: `/registry/pods/`. */
+export const storagePrefix = (kind: Kind): string => {
+  let prefix = prefixes.get(kind);
+  if (prefix === undefined) {
+    const { storagePath, resource } = storedKind(kind);
+    prefix = `/registry/${storagePath ?? resource}/`;
+    prefixes.set(kind, prefix);
+  }
+  return prefix;
+};
+/** Every request needs several prefixes, and a text that exists already is found faster in maps. */
+const prefixes = new WeakMap<Kind, string>();
+
+/** Storage key: `/registry/pods/default/web-0`, `/registry/minions/node-0`. */
+export const storageKey = (kind: Kind, namespace: string, name: string): string =>
+  kind.namespaced ? `${storagePrefix(kind)}${namespace}/${name}` : storagePrefix(kind) + name;

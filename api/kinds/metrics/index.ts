@@ -1,0 +1,47 @@
+/**
+ * The kinds of metrics.k8s.io, which metrics-server provides in other clusters. They are not in the registry: a cluster serves them only while their APIService
+ * exists. Sources: kubernetes-sigs/metrics-server pkg/api/{pod,node,table}.go, k8s.io/metrics pkg/apis/metrics/v1beta1.
+ */
+import type { TableColumn, Kind } from "../kind.js";
+import type { KubeObject } from "../object.js";
+import { printer } from "../printing.js";
+import { type ResourceList, type SomeList, addLists } from "../resource-list.js";
+import { builtIn } from "../schema/schema.js";
+
+const COLUMNS: readonly TableColumn[] = [
+  { name: "Name", type: "string", format: "name", description: "Name of the resource" },
+  { name: "cpu", type: "string", format: "quantity" },
+  { name: "memory", type: "string", format: "quantity" },
+  { name: "Window", type: "string", format: "duration" },
+];
+
+const metricsKind = (resource: string, kind: string, namespaced: boolean, usageOf: (object: KubeObject) => SomeList): Kind => ({
+  group: "metrics.k8s.io",
+  version: "v1beta1",
+  kind,
+  resource,
+  // as metrics-server returns it
+  singular: "",
+  namespaced,
+  verbs: ["get", "list"],
+  schema: builtIn(`io.k8s.metrics.pkg.apis.metrics.v1beta1.${kind}`),
+  computed: true,
+  printer: printer(COLUMNS, (object) => {
+    const { cpu = "0", memory = "0" } = (usageOf(object) ?? {}) as ResourceList;
+    return [object.metadata.name ?? "", cpu, memory, object.window];
+  }),
+});
+
+export const nodeMetrics: Kind = metricsKind("nodes", "NodeMetrics", false, ({ usage }) => usage);
+
+export const podMetrics: Kind = metricsKind("pods", "PodMetrics", true, ({ containers = [] }) =>
+  containers.reduce((sum: ResourceList, { usage }: { readonly usage: SomeList }) => addLists(sum, usage), {}),
+);
+
+export const METRICS_KINDS: readonly Kind[] = [nodeMetrics, podMetrics];
+
+/** The name of their APIService. */
+export const METRICS_API = "v1beta1.metrics.k8s.io";
+
+/** The role that adds metrics to the rights of the role `view`. */
+export const METRICS_READER = "system:aggregated-metrics-reader";

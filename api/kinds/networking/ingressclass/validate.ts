@@ -1,0 +1,48 @@
+/** Source: pkg/apis/networking/validation ValidateIngressClass(Update). */
+import { type FieldError, forbidden, required, tooLong, notSupportedText } from "../../../machinery/field.js";
+import type { KubeObject } from "../../object.js";
+import type { IngressClassParametersReference } from "../../schema/api/networking.v1.js";
+import { validateImmutableField, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
+import { byteLength, isDomainPrefixedPath, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { validatePathSegment, validateDNS1123Subdomain, validateDNS1123Label } from "../../validation/core.js";
+
+const MAX_CONTROLLER = 250;
+const SCOPES = ["Cluster", "Namespace"];
+const PATH = "spec.parameters";
+
+function validateScope(parameters: IngressClassParametersReference): FieldError[] {
+  const scope = parameters.scope ?? undefined;
+  const namespace = parameters.namespace ?? undefined;
+  const at = `${PATH}.namespace`;
+  if (scope === undefined) return [required(`${PATH}.scope`)];
+  if (!SCOPES.includes(scope)) return [notSupportedText(`${PATH}.scope`, scope, SCOPES)];
+  if (scope === "Cluster") return namespace === undefined ? [] : [forbidden(at, "`parameters.scope` is set to 'Cluster'")];
+  return namespace === undefined ? [required(at, "`parameters.scope` is set to 'Namespace'")] : validateDNS1123Label(namespace, at);
+}
+
+function validateParameters(parameters: IngressClassParametersReference | undefined): FieldError[] {
+  if (!parameters) return [];
+  const group = parameters.apiGroup ?? undefined;
+  return [
+    ...(group === undefined ? [] : validateDNS1123Subdomain(group, `${PATH}.apiGroup`)),
+    ...validatePathSegment(parameters.kind, `${PATH}.kind`),
+    ...validatePathSegment(parameters.name, `${PATH}.name`),
+    ...validateScope(parameters),
+  ];
+}
+
+export function validateIngressClass(object: KubeObject): FieldError[] {
+  const controller: string = object.spec?.controller ?? "";
+  return [
+    ...(byteLength(controller) > MAX_CONTROLLER ? [tooLong("spec.controller", MAX_CONTROLLER)] : []),
+    ...isDomainPrefixedPath("spec.controller", controller),
+    ...validateParameters(object.spec?.parameters ?? undefined),
+  ];
+}
+
+export const validateIngressClassUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+  ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+  ...validateImmutableField(object.spec?.controller ?? "", old.spec?.controller ?? "", "spec.controller"),
+  ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
+  ...validateIngressClass(object),
+];

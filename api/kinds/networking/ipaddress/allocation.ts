@@ -1,0 +1,28 @@
+/** IPAddresses of Services: the labels by which the allocator finds its own. Source: pkg/registry/core/service/ipallocator. */
+import type { KubeObject } from "../../object.js";
+import { ipText, isIPv6String, parseIPSloppy } from "../../../machinery/ip.js";
+
+export const FAMILY_LABEL = "ipaddress.kubernetes.io/ip-family";
+const MANAGED_BY_LABEL = "ipaddress.kubernetes.io/managed-by";
+const ALLOCATOR = "ipallocator.k8s.io";
+
+export const familyOf = (address: string): string => (isIPv6String(address) ? "IPv6" : "IPv4");
+
+/** Whether an address belongs to a Service. */
+export const isAllocated = (object: KubeObject): boolean => object.metadata.labels?.[MANAGED_BY_LABEL] === ALLOCATOR;
+
+/** Whether the labels are those that the allocator writes. */
+export const hasAllocatorLabels = (object: KubeObject, address: string): boolean =>
+  isAllocated(object) && object.metadata.labels?.[FAMILY_LABEL] === familyOf(address);
+
+/** The name of an address's IPAddress: its canonical text. */
+export const addressName = (text: string): string => {
+  const ip = parseIPSloppy(text);
+  return ip ? ipText(ip) : text;
+};
+
+/** The IPAddress that assigns an address to a Service. */
+export const addressObject = (address: string, { metadata: { namespace = "", name = "" } }: KubeObject): KubeObject => ({
+  metadata: { name: addressName(address), labels: { [FAMILY_LABEL]: familyOf(address), [MANAGED_BY_LABEL]: ALLOCATOR } },
+  spec: { parentRef: { resource: "services", namespace, name } },
+});

@@ -1,0 +1,64 @@
+/** IPAddress of networking.k8s.io/v1. Sources: pkg/registry/networking/ipaddress, pkg/apis/networking. */
+import { type FieldError, invalid, required } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { age, column, NAME_COLUMN, printer } from "../../printing.js";
+import type { ParentReference } from "../../schema/api/networking.v1.js";
+import { builtInKind } from "../../builtin.js";
+import { validateDNS1123Subdomain, validatePathSegment } from "../../validation/core.js";
+import { semanticEqual } from "../../validation/equality.js";
+import { canonicalIPTexts } from "../../../machinery/ip.js";
+import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
+import type { NameRule } from "../../../machinery/names.js";
+
+/** The name is an address in canonical form. */
+const nameIsAddress: NameRule = (name) => canonicalIPTexts(name);
+
+const PARENT = "spec.parentRef";
+const parentOf = (object: KubeObject): ParentReference | undefined => object.spec?.parentRef ?? undefined;
+
+function validate(object: KubeObject): FieldError[] {
+  const parent = parentOf(object);
+  if (!parent) return [required(PARENT)];
+  const group = parent.group ?? "";
+  return [
+    // the core group has an empty name, so the group is optional
+    ...(group ? validateDNS1123Subdomain(group, `${PARENT}.group`) : []),
+    ...validatePathSegment(parent.resource, `${PARENT}.resource`),
+    ...validatePathSegment(parent.name, `${PARENT}.name`),
+    ...(parent.namespace ? validatePathSegment(parent.namespace, `${PARENT}.namespace`) : []),
+  ];
+}
+
+/** The internal struct, as the error prints it. */
+const internal = (parent: ParentReference | undefined): object | null =>
+  parent ? { Group: parent.group ?? "", Resource: parent.resource ?? "", Namespace: parent.namespace ?? "", Name: parent.name ?? "" } : null;
+
+function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+  const now = internal(parentOf(object));
+  return [
+    ...validateKubeObjectMeta(object.metadata, false, nameIsAddress),
+    ...validate(object),
+    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+    ...(semanticEqual(now, internal(parentOf(old))) ? [] : [invalid(PARENT, now, FIELD_IS_IMMUTABLE)]),
+  ];
+}
+
+function parentText(parent: ParentReference | undefined): string {
+  if (!parent) return "<none>";
+  const resource = (parent.group ? `${parent.resource}.${parent.group}` : (parent.resource ?? "")).toLowerCase();
+  return `${resource}${parent.namespace ? `/${parent.namespace}` : ""}/${parent.name ?? ""}`;
+}
+
+const PARENT_TEXT = "ParentRef references the resource that an IPAddress is attached to. An IPAddress must reference a parent object.";
+
+export const ipAddress: Kind = {
+  ...builtInKind("networking.k8s.io/v1", "IPAddress"),
+  shortNames: ["ip"],
+  namespaced: false,
+  validateName: nameIsAddress,
+  validate,
+  validateUpdate,
+  // rows have one cell more than there are columns, as upstream
+  printer: printer([NAME_COLUMN, column("ParentRef", "string", PARENT_TEXT)], (o, ctx) => [o.metadata.name ?? "", parentText(parentOf(o)), age(o, ctx)]),
+};

@@ -1,0 +1,46 @@
+/** ServiceCIDR of networking.k8s.io/v1. Sources: pkg/registry/networking/servicecidr, pkg/apis/networking. */
+import { type FieldError, invalid, required } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import { builtInKind } from "../../builtin.js";
+import { statusView, FIXED_METADATA } from "../../status.js";
+import { isValidCIDR, parseCIDRSloppy } from "../../../machinery/ip.js";
+import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
+
+const PATH = "spec.cidrs";
+const ONE_OF_EACH = "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64";
+const cidrsOf = (object: KubeObject): readonly string[] => object.spec?.cidrs ?? [];
+
+function validateCIDRs(cidrs: readonly string[]): FieldError[] {
+  if (cidrs.length === 0) return [required(PATH, "at least one CIDR required")];
+  // the error prints the spec in its internal form
+  if (cidrs.length > 2) return [invalid(PATH, { CIDRs: cidrs }, "may only hold up to 2 values")];
+  const out = cidrs.flatMap((cidr, i) => isValidCIDR(`${PATH}[${i}]`, cidr));
+  const [first, second] = cidrs.map((cidr) => parseCIDRSloppy(cidr)?.bits);
+  if (cidrs.length === 2 && first !== undefined && first === second) out.push(invalid(PATH, cidrs, ONE_OF_EACH));
+  return out;
+}
+
+function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+  const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
+  const now = cidrsOf(object);
+  const was = cidrsOf(old);
+  const fixed = (i: number): FieldError[] => (now[i] === was[i] ? [] : [invalid(`${PATH}[${i}]`, now[i], FIELD_IS_IMMUTABLE)]);
+  if (now.length === was.length) return [...out, ...was.flatMap((_, i) => fixed(i))];
+  // an update may add a second family
+  if (was.length === 1 && now.length === 2) return [...out, ...fixed(0), ...validateCIDRs(now)];
+  return [...out, invalid(PATH, object.spec?.cidrs ?? null, FIELD_IS_IMMUTABLE)];
+}
+
+const CIDRS_TEXT =
+  'CIDRs defines the IP blocks in CIDR notation (e.g. "192.168.0.0/24" or "2001:db8::/64") from which to assign service cluster IPs. Max of two CIDRs is allowed, one of each IP family. This field is immutable.';
+
+export const serviceCIDR: Kind = {
+  ...builtInKind("networking.k8s.io/v1", "ServiceCIDR"),
+  namespaced: false,
+  validate: (object) => validateCIDRs(cidrsOf(object)),
+  validateUpdate,
+  status: statusView({ ...FIXED_METADATA, validateUpdate: (object, old) => validateKubeObjectMetaUpdate(object.metadata, old.metadata) }),
+  printer: objectPrinter([column("CIDRs", "string", CIDRS_TEXT), AGE_COLUMN], (o) => [cidrsOf(o).join(",")]),
+};

@@ -1,0 +1,58 @@
+/** RuntimeClass of node.k8s.io/v1. Sources: pkg/registry/node/runtimeclass, pkg/apis/node/validation, pkg/api/node. */
+import { showInternal } from "../../core/pod/internal.js";
+import { validateOverhead } from "../../core/pod/resources.js";
+import { tolerationText, validateTolerations } from "../../core/pod/scheduling.js";
+import { duplicate, type FieldError, required } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import type { Toleration } from "../../schema/api/core.v1.js";
+import { builtInKind } from "../../builtin.js";
+import { validateDNS1123Label } from "../../validation/core.js";
+import { validateImmutableField, validateLabels, validateObjectMetaUpdate, validateObjectMeta } from "../../validation/metadata.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { deprecatedNodeLabel } from "../../validation/node-labels.js";
+import { repeats } from "../../../machinery/lists.js";
+
+/** Two tolerations are duplicates when they differ only in tolerationSeconds. */
+function validateSchedulingTolerations(tolerations: readonly Toleration[], path: string): FieldError[] {
+  const out = validateTolerations(tolerations, path, { allowTaintTolerationComparisonOperators: false });
+  const again = repeats(tolerations.map(tolerationText));
+  for (const [i, t] of tolerations.entries()) if (again[i]) out.push(duplicate(`${path}[${i}]`, showInternal("Toleration", t)));
+  return out;
+}
+
+function validate(object: KubeObject): FieldError[] {
+  const { handler, overhead, scheduling } = object;
+  const out: FieldError[] = handler ? validateDNS1123Label(handler, "handler") : [required("handler")];
+  if (overhead) out.push(...validateOverhead(overhead.podFixed, "overhead"));
+  if (scheduling?.nodeSelector) out.push(...validateLabels(scheduling.nodeSelector, "scheduling.nodeSelector"));
+  if (scheduling) out.push(...validateSchedulingTolerations(scheduling.tolerations ?? [], "scheduling.tolerations"));
+  return out;
+}
+
+const validateUpdate = (object: KubeObject, old: KubeObject): FieldError[] => [
+  ...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain),
+  ...validate(object),
+  ...validateObjectMetaUpdate(object.metadata, old.metadata),
+  ...validateImmutableField(object.handler ?? "", old.handler ?? "", "handler"),
+];
+
+function warnings(object: KubeObject): string[] {
+  return Object.keys(object.scheduling?.nodeSelector ?? {}).flatMap((key) => {
+    const fault = deprecatedNodeLabel(key);
+    return fault === undefined ? [] : [`scheduling.nodeSelector: ${fault}`];
+  });
+}
+
+export const runtimeClass: Kind = {
+  ...builtInKind("node.k8s.io/v1", "RuntimeClass"),
+  namespaced: false,
+  metadataRules: "plain",
+  validate,
+  validateUpdate,
+  warnings,
+  allowUnconditionalUpdate: false,
+  allowCreateOnUpdate: true,
+  printer: objectPrinter([column("Handler", "string", ""), AGE_COLUMN], (o) => [o.handler ?? ""]),
+};

@@ -1,0 +1,91 @@
+/** Pod Security Standards, and the labels with which a namespace selects them. Source: pod-security-admission api/{constants,helpers}.go. */
+import { type FieldError, invalid } from "../../machinery/field.js";
+
+/** The least strict level comes first. */
+export const LEVELS = ["privileged", "baseline", "restricted"] as const;
+export type PodSecurityLevel = (typeof LEVELS)[number];
+
+/** A level, as one version of Kubernetes defines it. */
+export interface Standard {
+  readonly level: PodSecurityLevel;
+  /** `latest` or `v1.MINOR`. */
+  readonly version: string;
+}
+
+/** enforce refuses pods, audit adds an annotation to the audit log, warn sends the client a warning. */
+export const MODES = ["enforce", "audit", "warn"] as const;
+export type PodSecurityMode = (typeof MODES)[number];
+export type ModeStandards = Readonly<Record<PodSecurityMode, Standard>>;
+
+export const PREFIX = "pod-security.kubernetes.io/";
+export const LATEST = "latest";
+const LEVEL_TEXT = `must be one of ${LEVELS.join(", ")}`;
+const VERSION_TEXT = 'must be "latest" or "v1.x"';
+
+const PRIVILEGED: Standard = { level: "privileged", version: LATEST };
+export const ALL_PRIVILEGED: ModeStandards = { enforce: PRIVILEGED, audit: PRIVILEGED, warn: PRIVILEGED };
+
+/** The name in messages: `restricted:v1.30`. */
+export const nameOf = ({ level, version }: Standard): string => `${level}:${version}`;
+
+export const isStricter = (a: PodSecurityLevel, b: PodSecurityLevel): boolean => LEVELS.indexOf(a) > LEVELS.indexOf(b);
+export const isFullyPrivileged = (policy: ModeStandards): boolean => MODES.every((mode) => policy[mode].level === "privileged");
+
+/** Whether two policies have the same effect. The privileged level is the same in all versions. */
+export const isEquivalent = (a: ModeStandards, b: ModeStandards): boolean =>
+  MODES.every((mode) => (a[mode].level === "privileged" && b[mode].level === "privileged") || nameOf(a[mode]) === nameOf(b[mode]));
+
+/** Why a level is invalid; undefined when it is valid. */
+export const validateLevel = (text: string): string | undefined => ((LEVELS as readonly string[]).includes(text) ? undefined : LEVEL_TEXT);
+
+/** Why a version is invalid. Its number must fit into 64 bits. */
+export function validateVersion(text: string): string | undefined {
+  if (text === LATEST) return undefined;
+  const minor = /^v1\.(0|[1-9]\d{0,18})$/.exec(text)?.[1];
+  return minor !== undefined && BigInt(minor) < 1n << 63n ? undefined : VERSION_TEXT;
+}
+
+const labelsOf = (mode: PodSecurityMode): { readonly level: string; readonly version: string } => ({
+  level: PREFIX + mode,
+  version: `${PREFIX}${mode}-version`,
+});
+/** The labels of each mode. */
+export const LABELS: Readonly<Record<PodSecurityMode, ReturnType<typeof labelsOf>>> = {
+  enforce: labelsOf("enforce"),
+  audit: labelsOf("audit"),
+  warn: labelsOf("warn"),
+};
+
+export interface NamespacePolicy {
+  readonly policy: ModeStandards;
+  /** Errors in the labels. The policy applies all the same: with an error, enforce is as strict as possible, audit and warn do nothing. */
+  readonly errors: readonly FieldError[];
+}
+
+type PolicyLabels = Readonly<Record<string, string>>;
+
+/** The policy in a namespace's labels; `defaults` applies where they are missing. */
+export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandards): NamespacePolicy {
+  const errors: FieldError[] = [];
+  if (!labels || !MODES.some((mode) => LABELS[mode].level in labels || LABELS[mode].version in labels)) return { policy: defaults, errors };
+  const read = (label: string, fault: typeof validateLevel): string | undefined => {
+    const value = labels[label];
+    const wrong = value === undefined ? undefined : fault(value);
+    if (wrong === undefined) return value;
+    errors.push(invalid(`metadata.labels[${label}]`, value, wrong));
+    return "";
+  };
+  const standard = (mode: PodSecurityMode): Standard => {
+    const level = read(LABELS[mode].level, validateLevel) ?? defaults[mode].level;
+    const version = read(LABELS[mode].version, validateVersion) ?? defaults[mode].version;
+    return { level: (level || (mode === "enforce" ? "restricted" : "privileged")) as PodSecurityLevel, version: version || LATEST };
+  };
+  const enforce = standard("enforce");
+  const audit = standard("audit");
+  const warn = standard("warn");
+  const saysLevel = validateLevel(labels[LABELS.enforce.level] ?? "") === undefined;
+  // without a warn label, the enforced level also warns if it is stricter than the default: this helps users of pod templates
+  if (!saysLevel || LABELS.warn.level in labels || !isStricter(enforce.level, warn.level)) return { policy: { enforce, audit, warn }, errors };
+  const version = LABELS.warn.version in labels ? warn.version : enforce.version;
+  return { policy: { enforce, audit, warn: { level: enforce.level, version } }, errors };
+}

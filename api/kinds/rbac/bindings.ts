@@ -1,0 +1,73 @@
+/**
+ * The common parts of RoleBinding and ClusterRoleBinding. Sources: pkg/apis/rbac/v1/defaults.go, pkg/apis/rbac/validation, pkg/printers/internalversion
+ * printRoleBinding.
+ */
+import { type FieldError, invalid, required, notSupportedText } from "../../machinery/field.js";
+import type { Printer } from "../kind.js";
+import type { KubeObject } from "../object.js";
+import { AGE_COLUMN, column, objectPrinter } from "../printing.js";
+import type { RoleRef, Subject } from "../schema/api/rbac.v1.js";
+import { validateDNS1123Subdomain, validateGiven } from "../validation/core.js";
+import { nameIsRbacName, RBAC_GROUP } from "./common.js";
+
+/** The default API group of users, groups and roles is this one; service accounts are in the legacy group. */
+export function defaultBinding(object: KubeObject): void {
+  object.roleRef ??= {};
+  object.roleRef.apiGroup ||= RBAC_GROUP;
+  for (const subject of (object.subjects ?? []) as Subject[]) if (subject.kind === "User" || subject.kind === "Group") subject.apiGroup ||= RBAC_GROUP;
+}
+
+/** Validates roleRef and subjects; `roleKinds` are the kinds that roleRef may have. */
+export function validateBinding(object: KubeObject, namespaced: boolean, roleKinds: readonly string[]): FieldError[] {
+  const out: FieldError[] = [];
+  const { apiGroup = "", kind = "", name = "" }: Partial<RoleRef> = object.roleRef ?? {};
+  if (apiGroup !== RBAC_GROUP) out.push(notSupportedText("roleRef.apiGroup", apiGroup, [RBAC_GROUP]));
+  if (!roleKinds.includes(kind)) out.push(notSupportedText("roleRef.kind", kind, roleKinds));
+  out.push(...validateGiven(name, nameIsRbacName, "roleRef.name"));
+  for (const [i, subject] of ((object.subjects ?? []) as Subject[]).entries()) out.push(...validateSubject(subject, namespaced, `subjects[${i}]`));
+  return out;
+}
+
+function validateSubject(subject: Subject, namespaced: boolean, path: string): FieldError[] {
+  const out: FieldError[] = [];
+  const { kind = "", name = "", apiGroup = "", namespace = "" }: Partial<Subject> = subject;
+  if (name === "") out.push(required(`${path}.name`));
+  if (kind === "ServiceAccount") {
+    if (name) out.push(...validateDNS1123Subdomain(name, `${path}.name`));
+    if (apiGroup) out.push(notSupportedText(`${path}.apiGroup`, apiGroup, [""]));
+    if (!namespaced && namespace === "") out.push(required(`${path}.namespace`));
+  } else if (kind === "User" || kind === "Group") {
+    if (apiGroup !== RBAC_GROUP) out.push(notSupportedText(`${path}.apiGroup`, apiGroup, [RBAC_GROUP]));
+  } else out.push(notSupportedText(`${path}.kind`, kind, ["ServiceAccount", "User", "Group"]));
+  return out;
+}
+
+/** The role of a binding cannot change. The error shows the value of the internal type. */
+export function validateRoleRefUnchanged(object: KubeObject, old: KubeObject): FieldError[] {
+  const shown = ({ apiGroup = "", kind = "", name = "" }: Partial<RoleRef>) => ({ APIGroup: apiGroup, Kind: kind, Name: name });
+  const now = shown(object.roleRef ?? {});
+  return JSON.stringify(now) === JSON.stringify(shown(old.roleRef ?? {})) ? [] : [invalid("roleRef", now, "cannot change roleRef")];
+}
+
+/** Columns of `kubectl get`; `kind` as in the descriptions. */
+export function bindingPrinter(kind: string, roleDescription: string): Printer {
+  const columns = [
+    column("Role", "string", roleDescription),
+    AGE_COLUMN,
+    ...["Users", "Groups", "ServiceAccounts"].map((what) => column(what, "string", `${what} in the ${kind}`, true)),
+  ];
+  return objectPrinter(columns, (o) => {
+    const subjects: readonly Subject[] = o.subjects ?? [];
+    const names = (of: string, text: (s: Subject) => string): string =>
+      subjects
+        .filter((s) => s.kind === of)
+        .map(text)
+        .join(", ");
+    return [
+      `${o.roleRef?.kind ?? ""}/${o.roleRef?.name ?? ""}`,
+      names("User", (s) => s.name),
+      names("Group", (s) => s.name),
+      names("ServiceAccount", (s) => `${s.namespace ?? ""}/${s.name}`),
+    ];
+  });
+}

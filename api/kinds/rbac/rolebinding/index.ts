@@ -1,0 +1,22 @@
+/** RoleBinding. Sources: pkg/apis/rbac/validation ValidateRoleBinding(Update), pkg/registry/rbac/rolebinding. */
+import type { FieldError } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { builtInKind } from "../../builtin.js";
+import { bindingPrinter, defaultBinding, validateBinding, validateRoleRefUnchanged } from "../bindings.js";
+import { RBAC_KIND, validateAsUpdate } from "../common.js";
+
+const validate = (object: KubeObject): FieldError[] => validateBinding(object, true, ["Role", "ClusterRole"]);
+
+export const roleBinding: Kind = {
+  ...builtInKind("rbac.authorization.k8s.io/v1", "RoleBinding"),
+  ...RBAC_KIND,
+  namespaced: true,
+  defaults: defaultBinding,
+  validate,
+  validateUpdate: validateAsUpdate(true, validate, validateRoleRefUnchanged),
+  printer: bindingPrinter(
+    "roleBinding",
+    "RoleRef can reference a Role in the current namespace or a ClusterRole in the global namespace. If the RoleRef cannot be resolved, the Authorizer must return an error.",
+  ),
+};

@@ -1,0 +1,76 @@
+/**
+ * What a rule allows, and how errors print rules. Sources: pkg/apis/rbac/v1/evaluation_helpers.go, component-helpers auth/rbac/validation/policy_comparator.go,
+ * pkg/registry/rbac/validation/policy_compact.go.
+ */
+import { quote } from "../../machinery/field.js";
+import type { PolicyRule } from "../schema/api/rbac.v1.js";
+
+/** An action on a resource. */
+export interface ResourceAccess {
+  readonly verb: string;
+  readonly group: string;
+  readonly resource: string;
+  readonly subresource: string;
+  readonly name: string;
+}
+
+const allows = (list: readonly string[] | null | undefined, value: string): boolean => list?.some((x) => x === "*" || x === value) ?? false;
+
+/** Whether the rule allows an access to a resource. */
+export function allowsResource(rule: PolicyRule, { verb, group, resource, subresource, name }: ResourceAccess): boolean {
+  if (!allows(rule.verbs, verb) || !allows(rule.apiGroups, group)) return false;
+  const combined = subresource ? `${resource}/${subresource}` : resource;
+  if (!rule.resources?.some((r) => r === "*" || r === combined || (subresource !== "" && r === `*/${subresource}`))) return false;
+  return !rule.resourceNames?.length || rule.resourceNames.includes(name);
+}
+
+/** Whether the rule allows a verb on a non-resource path. */
+export const allowsPath = (rule: PolicyRule, verb: string, path: string): boolean =>
+  allows(rule.verbs, verb) && (rule.nonResourceURLs?.some((url) => url === "*" || pathCovers(url, path)) ?? false);
+
+/** `/healthz/*` covers every path that begins with `/healthz/`. */
+export function pathCovers(owner: string, path: string): boolean {
+  if (owner === path) return true;
+  let end = owner.length;
+  while (owner[end - 1] === "*") end--;
+  return end < owner.length && path.startsWith(owner.slice(0, end));
+}
+
+/** Merges rules that differ only in their verbs. */
+function compact(parts: readonly PolicyRule[]): PolicyRule[] {
+  const out: PolicyRule[] = [];
+  const simple = new Map<string, PolicyRule>();
+  for (const part of parts) {
+    if (part.nonResourceURLs?.length) {
+      out.push(part);
+      continue;
+    }
+    const key = JSON.stringify([part.apiGroups, part.resources, part.resourceNames]);
+    const known = simple.get(key);
+    if (known) known.verbs?.push(...(part.verbs ?? []));
+    else simple.set(key, { ...part, verbs: [...(part.verbs ?? [])] });
+  }
+  return [...out, ...simple.values()];
+}
+
+/** A rule as errors print it: `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`. */
+function describe(rule: PolicyRule): string {
+  const parts = (
+    [
+      ["APIGroups", rule.apiGroups],
+      ["Resources", rule.resources],
+      ["NonResourceURLs", rule.nonResourceURLs],
+      ["ResourceNames", rule.resourceNames],
+      ["Verbs", rule.verbs],
+    ] as const
+  ).filter(([, list]) => list?.length);
+  return `{${parts.map(([name, list]) => `${name}:${quoteAll(list ?? [])}`).join(", ")}}`;
+}
+
+/** A list of strings in Go's %q. */
+export const quoteAll = (list: readonly string[]): string => `[${list.map(quote).join(" ")}]`;
+
+const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
+
+/** The missing rights, one in each line, as the error about a privilege escalation prints them. */
+export const describeMissing = (missing: readonly PolicyRule[]): string => [...new Set(compact(missing).map(describe))].sort(byBytes).join("\n");

@@ -1,0 +1,94 @@
+/** The errors and warnings of older versions of Kubernetes, made of those of the newest one. Each rule names the feature gate that changed it. */
+import { type FieldError, forbidden, invalid, notSupported } from "../../machinery/field.js";
+import { nameIsDNS1035Label } from "../../machinery/names.js";
+import { sameJson } from "../go-fmt.js";
+import type { Kind } from "../kind.js";
+import type { KubeObject } from "../object.js";
+import type { Container } from "../schema/api/core.v1.js";
+import type { IngressSpec } from "../schema/api/networking.v1.js";
+import { podSpecIn, stepsText } from "./fields.js";
+import { lacks, NEWEST, type Release } from "./index.js";
+
+interface JudgedWrite {
+  readonly release: Release;
+  readonly kind: Kind;
+  readonly object: KubeObject;
+  readonly old?: KubeObject | undefined;
+}
+
+const oldNameErrors = (field: string, name = ""): FieldError[] =>
+  name === "" ? [] : nameIsDNS1035Label(name, false).map((text) => invalid(field, name, text));
+
+/** The name of a Service could not begin with a digit. */
+function serviceNames({ release, kind, object, old }: JudgedWrite): FieldError[] {
+  if (!lacks(release, "RelaxedServiceNameValidation")) return [];
+  if (kind.kind === "Service") return old ? [] : oldNameErrors("metadata.name", object.metadata.name);
+  if (kind.kind !== "Ingress") return [];
+  const { defaultBackend, rules = [] }: IngressSpec = object.spec ?? {};
+  return [
+    ...oldNameErrors("spec.defaultBackend.service.name", defaultBackend?.service?.name),
+    ...rules.flatMap(
+      ({ http }, i) =>
+        http?.paths?.flatMap(({ backend }, j) => oldNameErrors(`spec.rules[${i}].http.paths[${j}].backend.service.name`, backend?.service?.name)) ?? [],
+    ),
+  ];
+}
+
+function trafficDistribution({ release, kind, object }: JudgedWrite): FieldError[] {
+  const value = kind.kind === "Service" && lacks(release, "PreferSameTrafficDistribution") ? object.spec?.trafficDistribution : undefined;
+  return value === undefined || value === "PreferClose" ? [] : [notSupported("spec.trafficDistribution", value, ["PreferClose"])];
+}
+
+function containerErrors(release: Release, { restartPolicy, restartPolicyRules = [] }: Container, path: string, isInit: boolean): FieldError[] {
+  if (restartPolicy !== undefined && lacks(release, "ContainerRestartRules")) {
+    if (!isInit) return [forbidden(`${path}.restartPolicy`, "may not be set for non-init containers")];
+    if (restartPolicy !== "Always") return [notSupported(`${path}.restartPolicy`, restartPolicy, ["Always"])];
+  }
+  if (!lacks(release, "RestartAllContainersOnContainerExits")) return [];
+  return restartPolicyRules.flatMap(({ action }, i) =>
+    action === "Restart" ? [] : [notSupported(`${path}.restartPolicyRules[${i}].action`, action ?? "", ["Restart"])],
+  );
+}
+
+function restartRules({ release, kind, object }: JudgedWrite): FieldError[] {
+  const pod = podSpecIn(kind.schema, object);
+  const inList = (list: "containers" | "initContainers"): FieldError[] =>
+    pod?.spec[list]?.flatMap((container, i) => containerErrors(release, container, stepsText([...pod.steps, list, i]), list === "initContainers")) ?? [];
+  return [...inList("containers"), ...inList("initContainers")];
+}
+
+/** The resources of a Job's pods could not change while it is suspended. */
+function suspendedJob({ release, kind, object, old }: JudgedWrite): FieldError[] {
+  if (kind.kind !== "Job" || !old || !lacks(release, "MutablePodResourcesForSuspendedJobs")) return [];
+  const resourcesOf = ({ spec }: KubeObject): unknown =>
+    [spec?.template?.spec?.containers, spec?.template?.spec?.initContainers].map((list?: Container[]) => list?.map(({ resources }) => resources));
+  if (sameJson(resourcesOf(object), resourcesOf(old))) return [];
+  return kind.validateUpdate?.(object, { ...old, spec: { ...old.spec, suspend: false } }).filter(({ field }) => field.startsWith("spec.template")) ?? [];
+}
+
+const RULES = [serviceNames, trafficDistribution, restartRules, suspendedJob];
+
+const STRICT_ADDRESS = /: must not (?:have leading 0s|be an IPv4-mapped|have an IPv4-mapped|have bits set beyond)/;
+/** Their addresses were always checked strictly. */
+const STRICT_KINDS = ["IPAddress", "ServiceCIDR", "ResourceClaim"];
+
+/** The findings of validation in this version. */
+export function errorsIn(release: Release, kind: Kind, found: FieldError[], object: KubeObject, old?: KubeObject): FieldError[] {
+  if (release === NEWEST || !kind.schema.builtIn) return found;
+  const own = RULES.flatMap((rule) => rule({ release, kind, object, old }));
+  const isLenient = lacks(release, "StrictIPCIDRValidation") && !STRICT_KINDS.includes(kind.kind);
+  const kept = found.filter(({ field, message }) => !(isLenient && STRICT_ADDRESS.test(message)) && !own.some((one) => one.field === field));
+  if (!lacks(release, "EnvFiles")) return [...own, ...kept];
+  return [...own, ...kept.map((error) => ({ ...error, message: error.message.replace(/, `secretKeyRef` or `fileKeyRef`$/, " or `secretKeyRef`") }))];
+}
+
+const ODD_ADDRESS = /(: non-standard (?:IP address|CIDR value) \S+) is invalid:/;
+
+/** The same for warnings. */
+export function warningsIn(release: Release, found: readonly string[]): readonly string[] {
+  if (release === NEWEST) return found;
+  const known = found.filter((text) => !release.missingWarnings.some((beginning) => text.startsWith(beginning)));
+  return lacks(release, "StrictIPCIDRValidation")
+    ? known.map((text) => text.replace(ODD_ADDRESS, "$1 will be considered invalid in a future Kubernetes release:"))
+    : known;
+}

@@ -1,0 +1,80 @@
+/**
+ * Resource lists: quantities by name, each in Go's text form. These functions never change their arguments.
+ * Sources: apiserver pkg/quota/v1/resources.go, component-helpers/resource.
+ */
+import { addQuantity, canonicalQuantity, compareQuantity, formatQuantity, isZeroQuantity, signQuantity, subQuantity } from "../machinery/quantity.js";
+
+export type ResourceList = Readonly<Record<string, string>>;
+/** A list that defaults may be written into. */
+export type WritableResourceList = Record<string, string>;
+/** A list as objects have it: it may be absent, and its type may differ. */
+export type SomeList = Readonly<Record<string, unknown>> | null | undefined;
+
+/** One quantity of a list. Clients choose the names, so inherited properties of JavaScript objects do not count. */
+export function amountOf(list: SomeList, name: string): string | undefined {
+  const value = list && Object.hasOwn(list, name) ? list[name] : undefined;
+  return value === undefined ? undefined : String(value);
+}
+
+/** Entries sorted by name; Go's order is random. */
+export const sortedAmounts = (list: SomeList): [string, string][] =>
+  Object.entries(list ?? {})
+    .map(([name, value]): [string, string] => [name, String(value)])
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+
+/** The list with all quantities in canonical form. */
+export const listOf = (list: SomeList): ResourceList => Object.fromEntries(sortedAmounts(list).map(([name, amount]) => [name, canonicalQuantity(amount)]));
+
+/** a + b, by name. */
+export function addLists(a: SomeList, b: SomeList): ResourceList {
+  const out: Record<string, string> = { ...listOf(a) };
+  for (const [name, amount] of sortedAmounts(b)) {
+    const before = amountOf(out, name);
+    out[name] = before === undefined ? canonicalQuantity(amount) : formatQuantity(addQuantity(before, amount));
+  }
+  return out;
+}
+
+/** The maximum by name; when both are equal, the text of the first. */
+export function maxLists(a: SomeList, b: SomeList): ResourceList {
+  const out: Record<string, string> = { ...listOf(a) };
+  for (const [name, amount] of sortedAmounts(b)) {
+    const before = amountOf(out, name);
+    if (before === undefined || compareQuantity(amount, before) > 0) out[name] = canonicalQuantity(amount);
+  }
+  return out;
+}
+
+/** a - b by name, but never below zero; zero for names that only b has. Source: SubtractWithNonNegativeResult. */
+export function subtractLists(a: SomeList, b: SomeList): ResourceList {
+  const out: Record<string, string> = {};
+  const less = listOf(b);
+  for (const [name, amount] of sortedAmounts(a)) {
+    const taken = amountOf(less, name);
+    const rest = taken === undefined ? canonicalQuantity(amount) : formatQuantity(subQuantity(amount, taken));
+    out[name] = signQuantity(rest) > 0 ? rest : "0";
+  }
+  for (const name of Object.keys(less)) out[name] = amountOf(out, name) ?? "0";
+  return out;
+}
+
+/** Only the entries in `names`. */
+export function maskList(list: ResourceList, names: Iterable<string>): ResourceList {
+  const wanted = new Set(names);
+  return Object.fromEntries(Object.entries(list).filter(([name]) => wanted.has(name)));
+}
+
+export const withoutZeros = (list: ResourceList): ResourceList => Object.fromEntries(Object.entries(list).filter(([, amount]) => !isZeroQuantity(amount)));
+
+/** Whether both have the same names with equal quantities, however these are written. */
+export function equalLists(a: SomeList, b: SomeList): boolean {
+  const [left, right] = [sortedAmounts(a), sortedAmounts(b)];
+  return left.length === right.length && left.every(([name, amount], i) => right[i]?.[0] === name && compareQuantity(amount, right[i][1]) === 0);
+}
+
+/** The names in both lists for which `list` exceeds `bounds`. */
+export const findExceededResources = (list: ResourceList, bounds: ResourceList): string[] =>
+  sortedAmounts(bounds).flatMap(([name, bound]) => {
+    const amount = amountOf(list, name);
+    return amount !== undefined && compareQuantity(amount, bound) > 0 ? [name] : [];
+  });

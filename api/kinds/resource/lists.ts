@@ -1,0 +1,66 @@
+/**
+ * Lists and maps with a maximum length: items of a list that is too long are not validated, so their number costs nothing. Source:
+ * pkg/apis/resource/validation.
+ */
+import { duplicate, type FieldError, type PrintedValue, tooMany } from "../../machinery/field.js";
+
+/** Validates one item at its path. */
+type ItemRule<T> = (item: T, path: string) => FieldError[];
+
+/** A list of at most `max` items (no limit when negative). */
+export function validateSlice<T>(list: readonly T[] | null | undefined, max: number, rule: ItemRule<T>, path: string): FieldError[] {
+  const items = list ?? [];
+  if (max >= 0 && items.length > max) return [tooMany(path, items.length, max)];
+  return items.flatMap((item, i) => rule(item, `${path}[${i}]`));
+}
+
+/** A list whose items differ by their key. A duplicate is shown as its key is. */
+export function validateSet<T>(
+  list: readonly T[] | null | undefined,
+  max: number,
+  rule: ItemRule<T>,
+  key: (item: T) => string | PrintedValue,
+  path: string,
+): FieldError[] {
+  const items = list ?? [];
+  if (max >= 0 && items.length > max) return [tooMany(path, items.length, max)];
+  const out = items.flatMap((item, i) => rule(item, `${path}[${i}]`));
+  const seen = new Set<string>();
+  for (const [i, item] of items.entries()) {
+    const shown = key(item);
+    const text = typeof shown === "string" ? shown : shown.text;
+    if (seen.has(text)) out.push(duplicate(`${path}[${i}]`, shown));
+    seen.add(text);
+  }
+  return out;
+}
+
+/** For lists whose items are their own keys. */
+export const itself = (item: string): string => item;
+
+/** A key in a path: long ones are cut in the middle. */
+function shortened(key: string, max: number): string {
+  if (key.length <= max) return key;
+  const rest = max - 3;
+  return `${key.slice(0, Math.trunc((rest + 1) / 2))}...${key.slice(key.length - Math.trunc(rest / 2))}`;
+}
+
+export interface KeyRules {
+  /** How many there may be; negative for no limit. */
+  readonly max: number;
+  /** How much of a key a path shows. */
+  readonly longest: number;
+  readonly rule: ItemRule<string>;
+}
+
+/** A map, by key. Upstream walks it in any order. */
+export function validateMap<T>(
+  map: Readonly<Record<string, T>> | null | undefined,
+  { max, longest, rule: keyRule }: KeyRules,
+  rule: ItemRule<T>,
+  path: string,
+): FieldError[] {
+  const keys = Object.keys(map ?? {}).sort();
+  if (max >= 0 && keys.length > max) return [tooMany(path, keys.length, max)];
+  return keys.flatMap((key) => [...keyRule(key, path), ...rule((map as Record<string, T>)[key] as T, `${path}[${shortened(key, longest)}]`)]);
+}

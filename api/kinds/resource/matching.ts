@@ -1,0 +1,81 @@
+/** Whether a device fits the selectors of a class or a request. Source: k8s.io/dynamic-resource-allocation/cel/compile.go DeviceMatches. */
+import { parseQuantity } from "../../machinery/quantity.js";
+import { CelMap } from "../../cel/evaluate/maps.js";
+import { type CelProgram, programOf } from "../../cel/evaluate/program.js";
+import { type CelValue, typeName } from "../../cel/evaluate/values.js";
+import { QuantityValue } from "../../cel/library/quantity.js";
+import { parseSemver } from "../../cel/library/semver.js";
+import type { Device, DeviceAttribute, DeviceSelector } from "../schema/api/resource.v1.js";
+import { compileSelector } from "./selector-environment.js";
+
+/** How many compiled expressions are kept. */
+const MOST = 100;
+const EMPTY: CelValue = {};
+
+/** Attributes or capacities by domain. A domain that the device does not have is an empty map. */
+class DomainMap extends CelMap {
+  override get(key: CelValue): CelValue {
+    return super.get(key) ?? EMPTY;
+  }
+}
+
+/** The domain and the identifier of a name; a name without domain belongs to the driver. */
+export function splitQualifiedName(name: string, driver: string): readonly [domain: string, id: string] {
+  const slash = name.indexOf("/");
+  return slash < 0 ? [driver, name] : [name.slice(0, slash), name.slice(slash + 1)];
+}
+
+function byDomain<T>(entries: Readonly<Record<string, T>> | undefined, driver: string, toValue: (entry: T) => CelValue): DomainMap {
+  const domains = new Map<string, CelMap>();
+  for (const [name, entry] of Object.entries(entries ?? {})) {
+    const [domain, id] = splitQualifiedName(name, driver);
+    const values = domains.get(domain) ?? new CelMap();
+    values.set(id, toValue(entry));
+    domains.set(domain, values);
+  }
+  return new DomainMap(domains);
+}
+
+function attributeValue({ int, bool, string, version }: DeviceAttribute): CelValue {
+  return int ?? bool ?? string ?? (version === undefined ? null : parseSemver(version));
+}
+
+/** A device as expressions see it. */
+export const celDevice = (device: Device, driver: string): CelValue => ({
+  driver,
+  allowMultipleAllocations: device.allowMultipleAllocations ?? false,
+  attributes: byDomain(device.attributes, driver, attributeValue),
+  capacity: byDomain(device.capacity, driver, ({ value }) => new QuantityValue(parseQuantity(value))),
+});
+
+/** The verdict of selectors: whether they match, or the first error. */
+export type SelectorVerdict = boolean | { readonly error: string };
+
+/** Compiles each expression once. */
+export class SelectorPrograms {
+  private readonly programs = new Map<string, CelProgram | { readonly error: string }>();
+
+  private programFor(expression: string): CelProgram | { readonly error: string } {
+    const known = this.programs.get(expression);
+    if (known) return known;
+    const checked = compileSelector(expression);
+    const program = "error" in checked ? checked : programOf(checked);
+    if (this.programs.size >= MOST) this.programs.delete(this.programs.keys().next().value as string);
+    this.programs.set(expression, program);
+    return program;
+  }
+
+  /** `device` comes from `celDevice`. */
+  match(selectors: readonly DeviceSelector[] | undefined, device: CelValue): SelectorVerdict {
+    for (const [i, { cel }] of (selectors ?? []).entries()) {
+      const program = this.programFor(cel?.expression ?? "");
+      if ("error" in program) return { error: `selector #${i}: CEL compile error: ${program.error}` };
+      const result = program.run({ device });
+      if ("error" in result) return { error: `selector #${i}: CEL runtime error: ${result.error}` };
+      if (typeof result.value !== "boolean")
+        return { error: `selector #${i}: CEL runtime error: CEL result of type ${typeName(result.value)} could not be converted to bool` };
+      if (!result.value) return false;
+    }
+    return true;
+  }
+}

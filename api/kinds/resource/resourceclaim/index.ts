@@ -1,0 +1,50 @@
+/** ResourceClaim. Sources: pkg/registry/resource/resourceclaim, pkg/apis/resource/validation. */
+import { internalEqual, showInternal } from "../../core/pod/internal.js";
+import { invalid } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
+import { builtInKind } from "../../builtin.js";
+import { resetMetadataForStatus, SPEC_AND_METADATA, statusView, emptyStatus } from "../../status.js";
+import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { defaultClaimSpec, defaultTolerations, validateClaimSpec } from "../claim-spec.js";
+import { dropDeallocatedDevices, validateClaimStatusUpdate } from "./status.js";
+
+const SPEC = "ResourceClaimSpec";
+
+/** The state as `kubectl get` shows it: "allocated,reserved" and so on. */
+function state(object: KubeObject): string {
+  const deleted = Boolean(object.metadata.deletionTimestamp);
+  const words = deleted ? ["deleted"] : [];
+  if (object.status?.allocation) words.push("allocated", ...(object.status.reservedFor?.length ? ["reserved"] : []));
+  else if (!deleted) words.push("pending");
+  return words.join(",");
+}
+
+export const resourceClaim: Kind = {
+  ...builtInKind("resource.k8s.io/v1", "ResourceClaim"),
+  namespaced: true,
+  defaults(object) {
+    defaultClaimSpec(object.spec);
+    for (const result of object.status?.allocation?.devices?.results ?? []) defaultTolerations(result.tolerations);
+  },
+  prepareForCreate: emptyStatus,
+  validate: (object) => validateClaimSpec(object.spec, "spec"),
+  // The spec cannot change, so its other rules are not checked again.
+  validateUpdate: (object, old) => [
+    ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
+    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+    ...(internalEqual(SPEC, object.spec, old.spec) ? [] : [invalid("spec", showInternal(SPEC, object.spec ?? {}), FIELD_IS_IMMUTABLE)]),
+  ],
+  returnDeletedObject: true,
+  status: statusView({
+    resetFields: SPEC_AND_METADATA,
+    prepareForUpdate(object, old) {
+      resetMetadataForStatus(object, old);
+      dropDeallocatedDevices(object, old);
+    },
+    validateUpdate: validateClaimStatusUpdate,
+  }),
+  printer: objectPrinter([column("State", "string", "A summary of the current state (allocated, pending, reserved, etc.)."), AGE_COLUMN], (o) => [state(o)]),
+};

@@ -1,0 +1,32 @@
+/** ResourceClaimTemplate. Sources: pkg/registry/resource/resourceclaimtemplate, pkg/apis/resource/validation. */
+import { internalEqual, showInternal } from "../../core/pod/internal.js";
+import { type FieldError, invalid } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import type { KubeObject, ObjectMeta } from "../../object.js";
+import { AGE_COLUMN, objectPrinter } from "../../printing.js";
+import { builtInKind } from "../../builtin.js";
+import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateTemplateObjectMeta } from "../../validation/metadata.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { defaultClaimSpec, validateClaimSpec } from "../claim-spec.js";
+
+const SPEC = "ResourceClaimTemplateSpec";
+
+const validate = (object: KubeObject): FieldError[] => [
+  ...validateTemplateObjectMeta(object.spec?.metadata as ObjectMeta | undefined, "spec.metadata"),
+  ...validateClaimSpec(object.spec?.spec, "spec.spec"),
+];
+
+export const resourceClaimTemplate: Kind = {
+  ...builtInKind("resource.k8s.io/v1", "ResourceClaimTemplate"),
+  namespaced: true,
+  defaults: (object) => defaultClaimSpec(object.spec?.spec),
+  validate,
+  validateUpdate: (object, old) => [
+    ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
+    ...validate(object),
+    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+    ...(internalEqual(SPEC, object.spec, old.spec) ? [] : [invalid("spec", showInternal(SPEC, object.spec ?? {}), FIELD_IS_IMMUTABLE)]),
+  ],
+  returnDeletedObject: true,
+  printer: objectPrinter([AGE_COLUMN], () => []),
+};

@@ -1,0 +1,29 @@
+/** Reviews: the form of questions to webhooks and of their answers. */
+import { quote } from "../machinery/field.js";
+import { isObject, jsonKind } from "./go-fmt.js";
+
+/** The versions of all reviews. */
+export const REVIEW_VERSIONS = ["v1", "v1beta1"] as const;
+export type ReviewVersion = (typeof REVIEW_VERSIONS)[number];
+
+/** The first version that both a webhook and mockube know. */
+export const knownReviewVersion = (versions: readonly string[] | null | undefined): ReviewVersion | undefined =>
+  versions?.find((version): version is ReviewVersion => (REVIEW_VERSIONS as readonly string[]).includes(version));
+
+/** A GroupVersionKind as Go prints it: `apiextensions.k8s.io/v1, Kind=ConversionReview`. */
+export const kindText = (apiVersion: string, kind: string): string => `${apiVersion.includes("/") ? apiVersion : `/${apiVersion}`}, Kind=${kind}`;
+
+const HEADER = 'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
+
+/** Why an answer is not a review of this version, with Go's message. Source: the decoder of a webhook.ClientManager. */
+export function validateReviewType(answer: unknown, group: string, review: string, version: ReviewVersion): string | undefined {
+  if (!isObject(answer)) return `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonKind(answer)} into Go value of type ${HEADER}`;
+  const { kind = "", apiVersion = "" } = answer as { kind?: string; apiVersion?: string };
+  const isReview = kind === "" || kind === review;
+  const given = apiVersion === "" ? version : REVIEW_VERSIONS.find((each) => apiVersion === `${group}/${each}`);
+  const isStatus = kind === "Status" && apiVersion === "v1";
+  if (isStatus || (isReview && given !== undefined && given !== version))
+    return `converting (${isStatus ? "v1.Status" : `${given}.${review}`}) to (${version}.${review}): unknown conversion`;
+  if (isReview && given !== undefined) return undefined;
+  return `no kind ${quote(kind)} is registered for version ${quote(apiVersion)} in scheme "pkg/runtime/scheme.go:111"`;
+}

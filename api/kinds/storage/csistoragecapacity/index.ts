@@ -1,0 +1,71 @@
+/** CSIStorageCapacity of storage.k8s.io/v1. Sources: pkg/registry/storage/csistoragecapacity, pkg/apis/storage. */
+import { showInternal } from "../../core/pod/internal.js";
+import { type FieldError, invalid } from "../../../machinery/field.js";
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { DEFAULT_PRINTER } from "../../printing.js";
+import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
+import { builtInKind } from "../../builtin.js";
+import { semanticEqual } from "../../validation/equality.js";
+import {
+  FIELD_IS_IMMUTABLE,
+  type LabelSelector,
+  type LabelSelectorOptions,
+  validateKubeObjectMeta,
+  validateKubeObjectMetaUpdate,
+  validateLabelSelector,
+} from "../../validation/metadata.js";
+import { IS_NEGATIVE, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { deprecatedNodeLabel } from "../../validation/node-labels.js";
+
+const topologyOf = (object: KubeObject): LabelSelector | undefined => object.nodeTopology ?? undefined;
+const classOf = (object: KubeObject): string => object.storageClassName ?? "";
+
+function validateWith(object: KubeObject, options: LabelSelectorOptions): FieldError[] {
+  const capacity = object.capacity ?? undefined;
+  return [
+    ...validateLabelSelector(topologyOf(object), options, "nodeTopology"),
+    ...nameIsDNSSubdomain(classOf(object), false).map((text) => invalid("storageClassName", classOf(object), text)),
+    ...(capacity !== undefined && compareQuantity(String(capacity), "0") < 0 ? [invalid("capacity", canonicalQuantity(String(capacity)), IS_NEGATIVE)] : []),
+  ];
+}
+
+function validateUpdate(object: KubeObject, old: KubeObject): FieldError[] {
+  // if the stored selector has any error, label values are not validated
+  const loose = validateLabelSelector(topologyOf(old), {}, "").length > 0;
+  return [
+    ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
+    ...validateWith(object, { allowInvalidLabelValueInSelector: loose }),
+    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+    ...(semanticEqual(object.nodeTopology, old.nodeTopology) ? [] : [invalid("nodeTopology", showInternal("j", object.nodeTopology), FIELD_IS_IMMUTABLE)]),
+    ...(classOf(object) === classOf(old) ? [] : [invalid("storageClassName", classOf(object), FIELD_IS_IMMUTABLE)]),
+  ];
+}
+
+/** Source: pkg/api/node GetWarningsForNodeSelector. */
+function warnings(object: KubeObject): string[] {
+  const { matchExpressions = [], matchLabels = {} } = topologyOf(object) ?? {};
+  return [
+    ...matchExpressions.flatMap(({ key }, i) => {
+      const text = deprecatedNodeLabel(key);
+      return text ? [`nodeTopology.matchExpressions[${i}].key: ${key} is ${text}`] : [];
+    }),
+    ...Object.keys(matchLabels)
+      .sort()
+      .flatMap((key) => {
+        const text = deprecatedNodeLabel(key);
+        return text ? [`nodeTopology.matchLabels.${key}: ${text}`] : [];
+      }),
+  ];
+}
+
+export const csiStorageCapacity: Kind = {
+  ...builtInKind("storage.k8s.io/v1", "CSIStorageCapacity"),
+  namespaced: true,
+  validate: (object) => validateWith(object, {}),
+  validateUpdate,
+  warnings,
+  allowUnconditionalUpdate: false,
+  // upstream's storage uses the default convertor, so its printer's columns are never shown
+  printer: DEFAULT_PRINTER,
+};

@@ -1,0 +1,52 @@
+/** StorageClass. Sources: pkg/registry/storage/storageclass, pkg/apis/storage. */
+import type { Kind } from "../../kind.js";
+import type { KubeObject } from "../../object.js";
+import { age, AGE_COLUMN, column, NAME_COLUMN, printer } from "../../printing.js";
+import { builtInKind } from "../../builtin.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { storageClassWarnings, validateStorageClass, validateStorageClassUpdate } from "./validate.js";
+
+const COLUMNS = [
+  NAME_COLUMN,
+  column("Provisioner", "string", "provisioner indicates the type of the provisioner."),
+  column(
+    "ReclaimPolicy",
+    "string",
+    "reclaimPolicy controls the reclaimPolicy for dynamically provisioned PersistentVolumes of this storage class. Defaults to Delete.",
+  ),
+  column(
+    "VolumeBindingMode",
+    "string",
+    "volumeBindingMode indicates how PersistentVolumeClaims should be provisioned and bound.  When unset, VolumeBindingImmediate is used. This field is only honored by servers that enable the VolumeScheduling feature.",
+  ),
+  column("AllowVolumeExpansion", "string", "allowVolumeExpansion shows whether the storage class allow volume expand."),
+  AGE_COLUMN,
+];
+
+/** Whether a class is marked as the default, by the current annotation or the beta one. */
+export const isDefaultClass = (object: KubeObject): boolean =>
+  object.metadata.annotations?.["storageclass.kubernetes.io/is-default-class"] === "true" ||
+  object.metadata.annotations?.["storageclass.beta.kubernetes.io/is-default-class"] === "true";
+
+export const storageClass: Kind = {
+  ...builtInKind("storage.k8s.io/v1", "StorageClass"),
+  shortNames: ["sc"],
+  namespaced: false,
+  defaults(object) {
+    object.reclaimPolicy ??= "Delete";
+    object.volumeBindingMode ??= "Immediate";
+  },
+  validateName: nameIsDNSSubdomain,
+  validate: validateStorageClass,
+  validateUpdate: validateStorageClassUpdate,
+  warnings: storageClassWarnings,
+  returnDeletedObject: true,
+  printer: printer(COLUMNS, (o, ctx) => [
+    `${o.metadata.name ?? ""}${isDefaultClass(o) ? " (default)" : ""}`,
+    o.provisioner ?? "",
+    o.reclaimPolicy ?? "Delete",
+    o.volumeBindingMode ?? "Immediate",
+    o.allowVolumeExpansion ?? false,
+    age(o, ctx),
+  ]),
+};

@@ -1,0 +1,41 @@
+import { isValidLabelValue } from "../../machinery/names.js";
+import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../core/node/labels.js";
+
+/** Deprecated node labels. Source: pkg/api/node/util.go. */
+const DEPRECATED: Readonly<Record<string, string>> = {
+  "beta.kubernetes.io/arch": 'deprecated since v1.14; use "kubernetes.io/arch" instead',
+  "beta.kubernetes.io/os": 'deprecated since v1.14; use "kubernetes.io/os" instead',
+  [BETA_REGION]: 'deprecated since v1.17; use "topology.kubernetes.io/region" instead',
+  [BETA_ZONE]: 'deprecated since v1.17; use "topology.kubernetes.io/zone" instead',
+  "beta.kubernetes.io/instance-type": 'deprecated since v1.17; use "node.kubernetes.io/instance-type" instead',
+  "app.kubernetes.io/created-by": "deprecated since v1.9",
+  "scheduler.alpha.kubernetes.io/preferAvoidPods": "deprecated since v1.22; use Taints and Tolerations instead",
+  "node-role.kubernetes.io/master": 'use "node-role.kubernetes.io/control-plane" instead',
+};
+
+/** The warning for a label key; undefined when there is none. */
+export const deprecatedNodeLabel = (key: string): string | undefined => (Object.hasOwn(DEPRECATED, key) ? DEPRECATED[key] : undefined);
+
+/** beta label → the label that replaced it. Source: pkg/apis/core/validation betaToGALabel. */
+export const BETA_TO_GA: Readonly<Record<string, string>> = {
+  [BETA_ZONE]: ZONE,
+  [BETA_REGION]: REGION,
+  "beta.kubernetes.io/os": "kubernetes.io/os",
+  "beta.kubernetes.io/arch": "kubernetes.io/arch",
+  "beta.kubernetes.io/instance-type": "node.kubernetes.io/instance-type",
+};
+
+interface NodeSelectorTerm {
+  matchExpressions?: { key: string; values?: string[] }[];
+}
+
+/** Warnings about one node selector term; about label values only where validation accepts invalid ones. Source: GetWarningsForNodeSelectorTerm. */
+export const warningsForNodeSelectorTerm = (term: NodeSelectorTerm | undefined, path: string, checkValues = false): string[] =>
+  (term?.matchExpressions ?? []).flatMap(({ key, values = [] }, i) => {
+    const at = `${path}.matchExpressions[${i}]`;
+    const text = deprecatedNodeLabel(key);
+    return [
+      ...(text ? [`${at}.key: ${key} is ${text}`] : []),
+      ...(checkValues ? values.flatMap((value, j) => isValidLabelValue(value).map((fault) => `${at}.values[${j}]: ${value} is invalid, ${fault}`)) : []),
+    ];
+  });

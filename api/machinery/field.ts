@@ -1,0 +1,152 @@
+/**
+ * Validation errors with the texts of apimachinery's util/validation/field. Validators return a list of `FieldError`s; the pipeline makes one 422 Status of it,
+ * with all of them in its message and its causes.
+ */
+
+import { goJson } from "./go-json.js";
+
+/** Error types; the strings are the reasons in `details.causes[].reason`. */
+export type FieldErrorType =
+  | "FieldValueNotFound"
+  | "FieldValueRequired"
+  | "FieldValueDuplicate"
+  | "FieldValueInvalid"
+  | "FieldValueNotSupported"
+  | "FieldValueForbidden"
+  | "FieldValueTooLong"
+  | "FieldValueTooMany"
+  | "InternalError"
+  | "FieldValueTypeInvalid";
+
+/** One finding: `field` is a path such as `spec.containers[0].name`, `message` is the text after `field: ` (upstream's ErrorBody). */
+export interface FieldError {
+  readonly type: FieldErrorType;
+  readonly field: string;
+  readonly message: string;
+}
+
+/** Whether strconv.IsPrint accepts a character: letters, marks, numbers, punctuation, symbols and the ASCII space. */
+export const isPrintable = (ch: string): boolean => (ch >= " " && ch <= "~") || /^[\p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(ch);
+
+/** A string in Go's %q: with quotes and escapes as strconv.Quote writes them. */
+export function quote(s: string): string {
+  if (/^[ !#-[\]-~]*$/.test(s)) return `"${s}"`;
+  let out = '"';
+  for (const ch of s) {
+    const c = ch.codePointAt(0) as number;
+    if (ch === '"' || ch === "\\") out += `\\${ch}`;
+    else if (ch === "\n") out += "\\n";
+    else if (ch === "\r") out += "\\r";
+    else if (ch === "\t") out += "\\t";
+    else if (c === 7) out += "\\a";
+    else if (c === 8) out += "\\b";
+    else if (c === 12) out += "\\f";
+    else if (c === 11) out += "\\v";
+    else if (c < 0x20 || c === 0x7f) out += `\\x${c.toString(16).padStart(2, "0")}`;
+    else if (c < 0x80 || isPrintable(ch)) out += ch;
+    else if (c >= 0xd800 && c <= 0xdfff) out += "\ufffd";
+    else out += c > 0xffff ? `\\U${c.toString(16).padStart(8, "0")}` : `\\u${c.toString(16).padStart(4, "0")}`;
+  }
+  return `${out}"`;
+}
+
+/**
+ * The text of a value in a field.Error: strings in quotes, numbers and booleans without, missing pointers as `null`, structs, maps and lists as compact JSON in
+ * the given order of keys. Source: field.Error.ErrorBody.
+ */
+export function showValue(value: unknown): string {
+  if (value === undefined || value === null) return "null";
+  if (typeof value === "string") return quote(value);
+  if (typeof value === "number" || typeof value === "boolean" || typeof value === "bigint") return String(value);
+  return goJson(value);
+}
+
+/** A value whose printed form is given, for errors that print an internal Go value (`core.X{…}`). */
+export class PrintedValue {
+  constructor(readonly text: string) {}
+}
+const shown = (value: unknown): string => (value instanceof PrintedValue ? value.text : showValue(value));
+
+/** A string that Go prints as JSON instead of with %q: its type is not plain string (an enum, a resource name), or it is a pointer. */
+export const typed = (text: string | undefined): PrintedValue => new PrintedValue(goJson(text ?? ""));
+
+/**
+ * More findings than a user reads. Upstream has no limit: it answers 3 MiB of invalid labels with 200 MB. Where each finding quotes the whole list, the answer
+ * could exceed the memory.
+ */
+export const MAX_FINDINGS = 10_000;
+const MAX_CHARACTERS = 8 * 1024 * 1024;
+
+/** The findings of the current validation. Validations are synchronous, so no two of them share this variable. */
+let told: { readonly findings: FieldError[]; characters: number } | undefined;
+const ENOUGH = new Error("enough findings");
+
+const isFull = ({ findings, characters }: NonNullable<typeof told>): boolean => findings.length >= MAX_FINDINGS || characters >= MAX_CHARACTERS;
+
+/** Runs a validation to its end, or until its findings reach the limit. */
+export function findSome(validate: () => FieldError[]): FieldError[] {
+  const outer = told;
+  const own = { findings: [], characters: 0 };
+  told = own;
+  try {
+    const found = validate();
+    return isFull(own) ? own.findings : found;
+  } catch (error) {
+    if (error !== ENOUGH) throw error;
+    return own.findings;
+  } finally {
+    told = outer;
+  }
+}
+
+function tell(type: FieldErrorType, field: string, message: string): FieldError {
+  const error = { type, field, message };
+  if (told) {
+    if (isFull(told)) throw ENOUGH;
+    told.findings.push(error);
+    told.characters += field.length + message.length;
+  }
+  return error;
+}
+
+/** `Required value` or `Required value: detail`. */
+export const required = (field: string, detail = ""): FieldError => tell("FieldValueRequired", field, detail ? `Required value: ${detail}` : "Required value");
+/** `Invalid value: <value>: detail`. */
+export const invalid = (field: string, value: unknown, detail: string): FieldError =>
+  tell("FieldValueInvalid", field, `Invalid value: ${shown(value)}${detail ? `: ${detail}` : ""}`);
+/** `Invalid value: detail`, for findings that print no value (upstream's OmitValueType). */
+export const invalidWithoutValue = (field: string, detail: string): FieldError => tell("FieldValueInvalid", field, `Invalid value: ${detail}`);
+/** `Invalid value: <value>: detail` of type TypeInvalid (wrong JSON type). */
+export const typeInvalid = (field: string, value: unknown, detail: string): FieldError =>
+  tell("FieldValueTypeInvalid", field, `Invalid value: ${shown(value)}${detail ? `: ${detail}` : ""}`);
+/** `Duplicate value: <value>`. */
+export const duplicate = (field: string, value: unknown): FieldError => tell("FieldValueDuplicate", field, `Duplicate value: ${shown(value)}`);
+/** `Not found: <value>`. */
+export const notFound = (field: string, value: unknown): FieldError => tell("FieldValueNotFound", field, `Not found: ${shown(value)}`);
+/** `Forbidden: detail`. */
+export const forbidden = (field: string, detail: string): FieldError => tell("FieldValueForbidden", field, detail ? `Forbidden: ${detail}` : "Forbidden");
+/**
+ * `Unsupported value: <value>: supported values: "a", "b"`; `supported` has upstream's order (sorted for sets). For strings of a named Go type, which most
+ * enums have; `notSupportedText` is for plain strings.
+ */
+export const notSupported = (field: string, value: unknown, supported: readonly string[]): FieldError =>
+  tell(
+    "FieldValueNotSupported",
+    field,
+    `Unsupported value: ${shown(typeof value === "string" ? typed(value) : value)}${supported.length ? `: supported values: ${supported.map(quote).join(", ")}` : ""}`,
+  );
+/** The same for a plain string. */
+export const notSupportedText = (field: string, value: string, supported: readonly string[]): FieldError =>
+  notSupported(field, new PrintedValue(quote(value)), supported);
+/** `Too long: may not be more than N bytes`. */
+export const tooLong = (field: string, max: number): FieldError =>
+  tell("FieldValueTooLong", field, max >= 0 ? `Too long: may not be more than ${max} byte${max === 1 ? "" : "s"}` : "Too long: value is too long");
+/** `Too many: N: must have at most M items`. */
+export const tooMany = (field: string, actual: number, max: number): FieldError =>
+  tell(
+    "FieldValueTooMany",
+    field,
+    max >= 0 ? `Too many: ${actual}: must have at most ${max} item${max === 1 ? "" : "s"}` : `Too many: ${actual}: has too many items`,
+  );
+/** `Internal error: detail`. */
+export const internal = (field: string, detail: string): FieldError => tell("InternalError", field, `Internal error: ${detail}`);

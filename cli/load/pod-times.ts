@@ -1,0 +1,32 @@
+import type { KubeObject } from "../../api/kinds/object.js";
+import { Latencies } from "./latencies.js";
+
+/**
+ * How long pods take to be scheduled and to run, as a watcher sees it. ClusterLoader2 calls these create_to_schedule and create_to_run; it reads them from
+ * timestamps of whole seconds.
+ */
+export class PodTimes {
+  readonly scheduled = new Latencies();
+  readonly running = new Latencies();
+  private readonly pending = new Map<string, { readonly since: number; isScheduled: boolean }>();
+
+  /** Pods that do not run yet. */
+  get waiting(): number {
+    return this.pending.size;
+  }
+
+  /** `now`: milliseconds. */
+  note(type: string, { metadata: { uid = "" }, spec, status }: KubeObject, now: number): void {
+    if (type === "ADDED") this.pending.set(uid, { since: now, isScheduled: false });
+    const pod = this.pending.get(uid);
+    if (!pod) return;
+    if (spec?.nodeName && !pod.isScheduled) {
+      pod.isScheduled = true;
+      this.scheduled.add(now - pod.since);
+    }
+    // a short Job may have ended before the watcher saw it run
+    const hasRun = status?.phase === "Running" || status?.phase === "Succeeded";
+    if (hasRun) this.running.add(now - pod.since);
+    if (hasRun || type === "DELETED" || status?.phase === "Failed") this.pending.delete(uid);
+  }
+}

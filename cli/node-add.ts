@@ -1,0 +1,108 @@
+import { Command, InvalidArgumentError, Option } from "commander";
+import type { NodePool } from "../cluster/index.js";
+import type { Node } from "../client/api.js";
+import { type NodeMachine, nodeOf, POOL, ZONES } from "../kubelet/node/pools.js";
+import { BETA_ZONE, HOSTNAME, ZONE } from "../api/kinds/core/node/labels.js";
+import { type ClusterApi, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
+import { CliError } from "./errors.js";
+import { number } from "./flags.js";
+import { print } from "./print.js";
+
+const NODES = "/api/v1/nodes";
+
+interface AddNodeFlags extends TargetFlags {
+  readonly count: number;
+  readonly pool?: string;
+  readonly nodePools?: string;
+  readonly capacity?: Readonly<Record<string, string>>;
+}
+
+/** `cpu=4,memory=16Gi` */
+function amounts(text: string): Record<string, string> {
+  const pairs = text.split(",").map((pair) => pair.split("="));
+  if (pairs.some((pair) => pair.length !== 2 || pair.includes(""))) throw new InvalidArgumentError("write it as cpu=4,memory=16Gi.");
+  return Object.fromEntries(pairs);
+}
+
+export const nodeAddCommand = (): Command =>
+  new Command("add")
+    .description("add nodes, as an autoscaler does")
+    .addOption(new Option("--count <count>", "how many").argParser(number(5000)).default(1))
+    .option("--pool <name>", "add them to this pool: they are like its newest node")
+    .option("--node-pools <file>", "take the pool from this file, as `mockube up --node-pools` does. The cluster may have no node of it yet")
+    .addOption(new Option("--capacity <resources>", "what each machine has, such as cpu=4,memory=16Gi,nvidia.com/gpu=1").argParser(amounts))
+    .action(addNodes);
+
+/** What new nodes are like, and where they go. */
+interface NodeTemplate {
+  readonly machine: NodeMachine;
+  readonly zones: readonly string[];
+}
+
+/** Taints that the control plane sets, and those of `kubectl cordon`. */
+const isPassing = (key: string): boolean => key.startsWith("node.kubernetes.io/") || key.startsWith("node.cloudprovider.kubernetes.io/");
+/** Labels that each node has for itself. */
+const OWN = [HOSTNAME, ZONE, BETA_ZONE];
+
+/** What further nodes of a pool are like. */
+function likeNewest(nodes: readonly Node[]): NodeTemplate {
+  const { metadata, spec, status } = nodes.reduce((newest, node) => (createdAt(node) > createdAt(newest) ? node : newest));
+  const labels = Object.fromEntries(Object.entries(metadata.labels ?? {}).filter(([key]) => !OWN.includes(key)));
+  const zones = [...new Set(nodes.map((node) => node.metadata.labels?.[ZONE] ?? ZONES[0]))].sort();
+  return { machine: { labels, taints: spec?.taints?.filter(({ key }) => !isPassing(key)), capacity: status?.capacity }, zones };
+}
+
+const createdAt = ({ metadata }: Node): string => metadata.creationTimestamp ?? "";
+
+/** The zone with the fewest of these nodes. */
+function emptiestZone(zones: readonly string[], nodes: readonly Node[]): string {
+  const count = (zone: string): number => nodes.filter(({ metadata }) => metadata.labels?.[ZONE] === zone).length;
+  return zones.reduce((best, zone) => (count(zone) < count(best) ? zone : best));
+}
+
+function fromFile({ name, zones = ZONES, count: _, ...machine }: NodePool): NodeTemplate {
+  return { machine: { ...machine, labels: { [POOL]: name, ...machine.labels } }, zones };
+}
+
+async function poolInFile(file: string, pool: string | undefined): Promise<NodeTemplate> {
+  const { readNodePools } = await import("../cluster/options/node-pools.js");
+  const pools = await readNodePools(file);
+  const found = pools.find(({ name }) => name === pool);
+  if (found) return fromFile(found);
+  const there = pools.map(({ name }) => name).join(", ");
+  throw new CliError(pool === undefined ? `say which pool of ${file} with --pool: ${there}` : `${file} has no pool ${pool}; it has ${there || "none"}`);
+}
+
+async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
+  const { count, pool, nodePools, capacity } = flags;
+  if (capacity) {
+    const { validateCapacity: capacityProblems } = await import("../cluster/options/node-pools.js");
+    const problems = [...capacityProblems(capacity, "--capacity ")];
+    if (problems.length > 0) throw new CliError(problems);
+  }
+  const described = nodePools === undefined ? undefined : await poolInFile(nodePools, pool);
+  const api = await connect(kubeconfigOf(command, flags));
+  const { items: all } = (await requireSuccess(api.ask("GET", NODES))) as { items: Node[] };
+  const alike = all.filter(({ metadata }) => metadata.labels?.[POOL] === pool);
+  if (pool !== undefined && alike.length === 0 && !described) {
+    const pools = [...new Set(all.flatMap(({ metadata }) => metadata.labels?.[POOL] ?? []))].join(", ");
+    throw new CliError(`no node is in a pool ${pool}${pools && `; there are ${pools}`}. If a file describes the pool, name it with --node-pools`);
+  }
+  const { machine, zones } = described ?? (pool === undefined ? { machine: {}, zones: ZONES } : likeNewest(alike));
+  const wanted = capacity ? { ...machine, capacity: { ...machine.capacity, ...capacity } } : machine;
+  const taken = new Set(all.map(({ metadata }) => metadata.name));
+  let next = 0;
+  for (let i = 0; i < count; i++) {
+    while (taken.has(`${pool ?? "node"}-${next}`) || (await hasPods(api, `${pool ?? "node"}-${next}`))) next++;
+    const node = nodeOf(`${pool ?? "node"}-${next++}`, emptiestZone(zones, alike), wanted);
+    await requireSuccess(api.ask("POST", `${NODES}?fieldManager=mockube`, node));
+    alike.push(node);
+    print(`node/${node.metadata.name} added`);
+  }
+}
+
+/** Whether pods of a removed node still wait for their end. A new node with its name would go on with them. */
+async function hasPods(api: ClusterApi, node: string): Promise<boolean> {
+  const { items } = await requireSuccess(api.ask("GET", `/api/v1/pods?fieldSelector=spec.nodeName%3D${node}&limit=1`));
+  return items.length > 0;
+}

@@ -1,0 +1,134 @@
+import type { Clock, Timer } from "../component/types.js";
+
+/** The longest delay of the platform's timers; longer ones are set again. */
+const MAX_DELAY = 0x7fffffff;
+
+interface RealTimer {
+  handle?: NodeJS.Timeout;
+}
+
+/** The machine's own time. Its timers do not keep the process alive. */
+export const systemClock: Clock = {
+  now: () => Date.now(),
+  setTimeout(run, ms) {
+    const timer: RealTimer = {};
+    const due = Date.now() + ms;
+    const arm = (delay: number): void => {
+      timer.handle = setTimeout(() => (due - Date.now() > 0 && delay === MAX_DELAY ? arm(Math.min(due - Date.now(), MAX_DELAY)) : run()), delay);
+      timer.handle.unref();
+    };
+    arm(Math.min(Math.max(ms, 0), MAX_DELAY));
+    return timer;
+  },
+  clearTimeout(timer) {
+    if (timer) clearTimeout((timer as RealTimer).handle);
+  },
+};
+
+interface ManualTimer {
+  readonly due: number;
+  /** The order in which timers were set, for timers that are due at the same time. */
+  readonly order: number;
+  readonly run: () => void;
+}
+
+/** A clock that moves only when its caller moves it. */
+export interface ManualClock extends Clock {
+  /** Moves on by `ms`. Timers run in order of time, each at its own `now()`, also those that are set on the way. */
+  advance(ms: number): void;
+  /**
+   * Jumps to a time, as after a machine slept. Each timer that is due by then runs once, in order, with `rest` in between, so a jump over a year costs no more
+   * than one over an hour.
+   */
+  leap(to: number, rest: () => Promise<void>): Promise<void>;
+  /** When the next timer is due (milliseconds since the epoch); undefined when none is set. With `advance`, a caller can move from timer to timer. */
+  next(): number | undefined;
+  /** Whether a timer is set that does not repeat, so that work is left to do. */
+  readonly pending: boolean;
+  /** When the next timer is due that a caller may wait for: one that does not repeat, or a `scheduled` one. */
+  wanted(): number | undefined;
+}
+
+/** A manual clock that starts at `start` (milliseconds since the epoch). */
+export function manualClock(start: number): ManualClock {
+  let now = start;
+  let armed = 0;
+  // A binary heap by (due, order); cancelled timers stay until they come first.
+  const heap: ManualTimer[] = [];
+  const cancelled = new WeakSet<ManualTimer>();
+  /** Timers that do not repeat. */
+  const awaited = new Set<ManualTimer>();
+  const scheduled = new Set<ManualTimer>();
+  const leave = (timer: ManualTimer): void => {
+    awaited.delete(timer);
+    scheduled.delete(timer);
+  };
+  const before = (a: ManualTimer, b: ManualTimer): boolean => a.due < b.due || (a.due === b.due && a.order < b.order);
+  const push = (timer: ManualTimer): void => {
+    let i = heap.push(timer) - 1;
+    for (let parent = (i - 1) >> 1; i > 0 && before(heap[i], heap[parent]); i = parent, parent = (i - 1) >> 1) {
+      [heap[i], heap[parent]] = [heap[parent], heap[i]];
+    }
+  };
+  const pop = (): void => {
+    const last = heap.pop()!;
+    if (heap.length === 0) return;
+    heap[0] = last;
+    for (let i = 0; ; ) {
+      const left = 2 * i + 1;
+      let least = i;
+      if (left < heap.length && before(heap[left], heap[least])) least = left;
+      if (left + 1 < heap.length && before(heap[left + 1], heap[least])) least = left + 1;
+      if (least === i) return;
+      [heap[i], heap[least]] = [heap[least], heap[i]];
+      i = least;
+    }
+  };
+  const peek = (): ManualTimer | undefined => {
+    while (heap.length > 0 && cancelled.has(heap[0])) pop();
+    return heap[0];
+  };
+  return {
+    now: () => now,
+    setTimeout(run, ms, repeats): Timer {
+      const timer: ManualTimer = { due: now + Math.max(ms, 0), order: armed++, run };
+      if (!repeats) awaited.add(timer);
+      else if (repeats === "scheduled") scheduled.add(timer);
+      push(timer);
+      return timer;
+    },
+    clearTimeout(timer) {
+      if (!timer) return;
+      cancelled.add(timer as ManualTimer);
+      leave(timer as ManualTimer);
+    },
+    advance(ms) {
+      const until = now + Math.max(ms, 0);
+      for (let first = peek(); first && first.due <= until; first = peek()) {
+        pop();
+        leave(first);
+        now = Math.max(now, first.due);
+        first.run();
+      }
+      now = until;
+    },
+    async leap(to, rest) {
+      now = Math.max(now, to);
+      for (let first = peek(); first && first.due <= to; first = peek()) {
+        pop();
+        leave(first);
+        first.run();
+        await rest();
+      }
+    },
+    next: () => peek()?.due,
+    get pending() {
+      return awaited.size > 0;
+    },
+    wanted() {
+      let first = Number.POSITIVE_INFINITY;
+      for (const timers of [awaited, scheduled]) for (const { due } of timers) if (due < first) first = due;
+      return first === Number.POSITIVE_INFINITY ? undefined : first;
+    },
+  };
+}

@@ -1,0 +1,41 @@
+/**
+ * A clock that never goes back. Go measures timeouts, backoffs and probe periods on a monotonic clock. Here one number serves as both timestamp and deadline,
+ * so a machine clock that is set back by an hour would delay all of them by an hour.
+ */
+import { performance } from "node:perf_hooks";
+import { systemClock } from "./clock.js";
+import type { Clock } from "../component/types.js";
+
+/** The speed of the clock while it is ahead of the machine's: 1/12 slower, which is chrony's maximum slew rate. */
+const SLEWED = 11 / 12;
+
+interface SteadyClock extends Clock {
+  readonly steady: true;
+}
+
+export const isSteady = (clock: Clock): clock is SteadyClock => "steady" in clock;
+
+/**
+ * Follows `machine`, including its forward jumps. When `machine` is set back, this clock keeps running, slightly slower, until the two agree again.
+ * `monotonic` counts milliseconds from any origin.
+ */
+export function steadyClock(machine: Clock = systemClock, monotonic: () => number = () => performance.now()): SteadyClock {
+  let time = machine.now();
+  let readAt = monotonic();
+  const now = (): number => {
+    const at = monotonic();
+    time = Math.max(machine.now(), time + (at - readAt) * SLEWED);
+    readAt = at;
+    return Math.floor(time);
+  };
+  return {
+    steady: true,
+    now,
+    setTimeout(run, ms, repeats) {
+      // a timer also waits for the time that the clock loses until it is due
+      const ahead = Math.max(now() - machine.now(), 0);
+      return machine.setTimeout(run, Math.min(ms + ahead, Math.ceil(ms / SLEWED)), repeats);
+    },
+    clearTimeout: (timer) => machine.clearTimeout(timer),
+  };
+}

@@ -1,0 +1,54 @@
+import type { Client, Informers } from "../client.js";
+import { createActivity } from "./activity.js";
+import { createEventNameGenerator, type EventNameGenerator } from "../events/names.js";
+import { Heartbeats } from "./heartbeats.js";
+import { createJournal, type DecisionJournal } from "./journal.js";
+import { WorkQueueMetrics } from "../workqueue/metrics.js";
+import { createRecorders } from "../events/recorder.js";
+import type { ActivityTracker, Clock, ControllerContext, Logger } from "./types.js";
+
+/** The context of all controllers. All that write Events share one sequence of names. */
+export function createControllerContext(deps: {
+  readonly client: Client;
+  readonly informers: Informers;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly random: () => number;
+  readonly activity?: ActivityTracker;
+  readonly heartbeats?: Heartbeats;
+  readonly journal?: DecisionJournal;
+  readonly goesOn?: boolean;
+  readonly isBehind?: () => boolean;
+  readonly isOldWork?: (() => boolean) | undefined;
+  readonly begun?: Promise<void> | undefined;
+  readonly eventNames?: EventNameGenerator;
+  readonly longestRetryMs?: number;
+}): ControllerContext {
+  const { client, informers, clock, log, random, goesOn, isBehind, isOldWork, begun, longestRetryMs } = deps;
+  const activity = deps.activity ?? createActivity();
+  const eventNames = deps.eventNames ?? createEventNameGenerator();
+  const recorder = createRecorders({ client, clock, log, activity, eventNames, begun });
+  return {
+    client,
+    informers,
+    clock,
+    log,
+    random,
+    activity,
+    recorder,
+    eventNames,
+    heartbeats: deps.heartbeats ?? new Heartbeats(),
+    journal: deps.journal ?? createJournal(clock),
+    queues: new WorkQueueMetrics(),
+    goesOn,
+    isBehind,
+    isOldWork,
+    longestRetryMs,
+  };
+}
+
+/** A client with the service account of a controller in kube-controller-manager, such as `statefulset-controller`. */
+export const controllerClient = (client: Client, name: string): Client => client.as(`system:serviceaccount:kube-system:${name}`, "kube-controller-manager");
+
+/** Writes nothing; for embedding and tests. */
+export const silentLog: Logger = { debug() {}, info() {}, warn() {}, error() {} };

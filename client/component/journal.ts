@@ -1,0 +1,145 @@
+/**
+ * What components hold back at present, and by which rule, so that users can ask for it. Each sync of a key replaces its statements. No component acts on them.
+ */
+import type { Informer } from "../client.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { type Phrase, phraseValuesEqual } from "./phrase.js";
+import type { Clock } from "./types.js";
+
+/** The name of an object, whether the object exists or not. */
+export interface NamedObject {
+  readonly kind: string;
+  /** Absent for cluster-scoped objects. */
+  readonly namespace?: string;
+  readonly name: string;
+}
+
+/** Something that is not done yet, or not completely. Read as: `about` `state`: `because`; `rule`. */
+export interface DecisionStatement {
+  readonly about: NamedObject;
+  /** The object whose controller states this, where a source answers for another object. */
+  readonly of?: NamedObject;
+  /** `is not created` */
+  readonly state: Phrase;
+  /** `web-0 is not Ready` */
+  readonly because: Phrase;
+  /**
+   * `because` is about a part of the object: it reads `its container nginx is …`, or `web-0's container nginx is …` where another object waits for this one.
+   */
+  readonly part?: true;
+  /** The rule, by the name that users know: a policy, a field, a plugin. A rule without a name is a phrase. */
+  readonly rule?: string | Phrase;
+  /** Objects with statements that explain more. */
+  readonly waitsFor?: readonly NamedObject[];
+  /** What would change it. */
+  readonly unblocks?: Phrase;
+  /** The next automatic step, and when (milliseconds): `next try`. */
+  readonly next?: { readonly what: Phrase; readonly at: number };
+  /** Since when (milliseconds), where the component knows this better than the journal. */
+  readonly since?: number;
+}
+
+/** A statement as the journal keeps it. */
+export interface ControllerDecision extends DecisionStatement {
+  /** The component, by the name in its Events. */
+  readonly by: string;
+  /** The object that the component reconciled. */
+  readonly of: NamedObject;
+}
+
+/** The statements of one component about its objects. */
+export interface DecisionNotes {
+  /** Replaces the statements about an object (`namespace/name`, or `name`); without any, the journal forgets the object. */
+  state(key: string, statements?: readonly DecisionStatement[]): void;
+}
+
+export interface DecisionJournal {
+  /** `by`: the component's name in Events; `kind`: of its objects. Each component calls this once, when it starts. */
+  notes(by: string, kind: string): DecisionNotes;
+  /** For a component that works out its statements only when a client asks. Returns a function that removes the source. */
+  source(by: string, decide: (about: NamedObject) => readonly DecisionStatement[]): () => void;
+  /** Decisions about an object, and those about other objects that its reconcile has led to. In the order in which components started. */
+  about(object: NamedObject): ControllerDecision[];
+}
+
+/** Objects remembered for each component. At the limit, the one that has been held back for longest is forgotten until its next sync. */
+export const MAX_KEYS = 10_000;
+/** Statements remembered per object. */
+export const MAX_STATEMENTS = 16;
+
+const NONE: readonly DecisionStatement[] = [];
+
+/** Whether both name the same object. */
+export const isSameObject = (a: NamedObject, b: NamedObject): boolean => a.name === b.name && a.kind === b.kind && (a.namespace ?? "") === (b.namespace ?? "");
+/** Whether two statements are the same, but for the time of `next`. */
+const isSameStatement = (a: DecisionStatement, b: DecisionStatement): boolean =>
+  phraseValuesEqual(a.state, b.state) && phraseValuesEqual(a.because, b.because) && phraseValuesEqual(a.rule, b.rule) && isSameObject(a.about, b.about);
+const areSameObjects = (a: readonly NamedObject[] = [], b: readonly NamedObject[] = []): boolean =>
+  a.length === b.length && a.every((named, i) => isSameObject(named, b[i]));
+const unchanged = (a: DecisionStatement, b: DecisionStatement): boolean =>
+  isSameStatement(a, b) && a.next?.at === b.next?.at && phraseValuesEqual(a.unblocks, b.unblocks) && areSameObjects(a.waitsFor, b.waitsFor);
+
+/** What a source decides about the objects of one kind. */
+export const explainKind =
+  <T extends KubeObject>(kind: string, objects: Informer<T>, explain: (object: T) => readonly DecisionStatement[]) =>
+  (about: NamedObject): readonly DecisionStatement[] => {
+    const object = about.kind === kind ? objects.get(about.namespace ?? "", about.name) : undefined;
+    return object ? explain(object) : NONE;
+  };
+
+class ComponentNotes implements DecisionNotes {
+  private readonly kept = new Map<string, readonly ControllerDecision[]>();
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly by: string,
+    private readonly kind: string,
+    private readonly maxKeys: number,
+  ) {}
+
+  state(key: string, statements: readonly DecisionStatement[] = NONE): void {
+    const before = this.kept.get(key);
+    if (statements.length === 0) {
+      if (before) this.kept.delete(key);
+      return;
+    }
+    // most syncs state the same as the one before
+    if (before?.length === statements.length && statements.every((statement, i) => unchanged(before[i], statement))) return;
+    const now = this.clock.now();
+    const slash = key.indexOf("/");
+    const of: NamedObject = slash < 0 ? { kind: this.kind, name: key } : { kind: this.kind, namespace: key.slice(0, slash), name: key.slice(slash + 1) };
+    const decisions = statements.slice(0, MAX_STATEMENTS).map((statement): ControllerDecision => {
+      const since = statement.since ?? before?.find((earlier) => isSameStatement(earlier, statement))?.since ?? now;
+      return { ...statement, by: this.by, of, since };
+    });
+    if (!before && this.kept.size >= this.maxKeys) this.kept.delete(this.kept.keys().next().value as string);
+    this.kept.set(key, decisions);
+  }
+
+  *about(object: NamedObject): Iterable<ControllerDecision> {
+    const own = object.kind === this.kind ? this.kept.get(object.namespace ? `${object.namespace}/${object.name}` : object.name) : undefined;
+    if (own) yield* own;
+    for (const decisions of this.kept.values()) if (decisions !== own) for (const decision of decisions) if (isSameObject(decision.about, object)) yield decision;
+  }
+}
+
+/** A journal of `maxKeys` objects per component. */
+export function createJournal(clock: Clock, maxKeys = MAX_KEYS): DecisionJournal {
+  const asked: ((object: NamedObject) => Iterable<ControllerDecision>)[] = [];
+  return {
+    notes(by, kind) {
+      const notes = new ComponentNotes(clock, by, kind, maxKeys);
+      asked.push((object) => notes.about(object));
+      return notes;
+    },
+    source(by, decide) {
+      const ask = (object: NamedObject): ControllerDecision[] =>
+        decide(object)
+          .slice(0, MAX_STATEMENTS)
+          .map((statement) => ({ ...statement, by, of: statement.of ?? object }));
+      asked.push(ask);
+      return () => void asked.splice(asked.indexOf(ask), 1);
+    },
+    about: (object) => asked.flatMap((ask) => [...ask(object)]),
+  };
+}

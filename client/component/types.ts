@@ -1,0 +1,125 @@
+import type { Heartbeats } from "./heartbeats.js";
+import type { Client, Informers } from "../client.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { EventNameGenerator } from "../events/names.js";
+import type { DecisionJournal } from "./journal.js";
+import type { WorkQueueMetrics } from "../workqueue/metrics.js";
+
+/** A timer, opaque. */
+export type Timer = unknown;
+
+/**
+ * Timers that repeat while the cluster runs. A clock that moves until no work is left does not stop for them. `periodic`: internal work (leases, resyncs).
+ * `scheduled`: work that users wait for, such as the next run of a CronJob.
+ */
+export type RecurringTimerKind = "periodic" | "scheduled";
+
+/** The source of all time. Tests stop it and move it, so no controller may use Date or the global timers. */
+export interface Clock {
+  /** Milliseconds since the epoch. Deadlines are computed from it, so it must not go back: `steadyClock` wraps a clock that may. */
+  now(): number;
+  /** `repeats`: the timer repeats, and does not count as work that is left. */
+  setTimeout(run: () => void, ms: number, repeats?: RecurringTimerKind): Timer;
+  clearTimeout(timer: Timer | undefined): void;
+}
+
+/** The log of the controllers; compatible with pino. */
+export interface Logger {
+  debug(fields: object, message: string): void;
+  info(fields: object, message: string): void;
+  warn(fields: object, message: string): void;
+  error(fields: object, message: string): void;
+}
+
+/** Writes core/v1 Events as client-go's recorder and correlator do. Never throws, never waits: an Event that cannot be written is lost, as upstream. */
+export interface EventRecorder {
+  /** `fieldPath` names a part of the object in involvedObject: `spec.containers{nginx}`. */
+  event(about: KubeObject, type: "Normal" | "Warning", reason: string, message: string, fieldPath?: string): void;
+}
+
+/** The context that controllers start with. */
+export interface ControllerContext {
+  /** Sends its requests as `system:serviceaccount:kube-system:<name>-controller`, or as the given component. */
+  readonly client: Client;
+  readonly informers: Informers;
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** `component` is the Event's source: `statefulset-controller`, `default-scheduler`, `kubelet`; `host` only for kubelets. */
+  recorder(component: string, host?: string): EventRecorder;
+  /** For components that write Events without a recorder, so that all names of Events differ. */
+  readonly eventNames: EventNameGenerator;
+  readonly heartbeats: Heartbeats;
+  /** Where components state what they hold back, and why. */
+  readonly journal: DecisionJournal;
+  /** Seeded random numbers in [0,1), for jitter, names and placement. */
+  random(): number;
+  /** In a fork: the origin's controllers have handled these objects already, so Events are not written again. */
+  readonly goesOn?: boolean;
+  /** Whether the API server has more writes to do than it can do at once. Work that waits in a queue takes far less memory than writes that wait there. */
+  readonly isBehind?: () => boolean;
+  /** Whether the work that is queued right now is only the first look at an object after a restart. It waits for all other work. */
+  readonly isOldWork?: (() => boolean) | undefined;
+  /** Counts work in progress, so that `settle` knows when the control plane is at rest. */
+  readonly activity: ActivityTracker;
+  /** The counts of all queues, for /metrics. */
+  readonly queues: WorkQueueMetrics;
+  /** The longest time in milliseconds before a queue tries a failed key again; absent: client-go's 1000 s. */
+  readonly longestRetryMs?: number;
+}
+
+/** Work that is queued or running. Timers in the future do not count as work. */
+export interface ActivityTracker {
+  begin(): void;
+  end(): void;
+  readonly busy: boolean;
+  /** Resolves in the next turn in which nothing is queued or running. */
+  idle(): Promise<void>;
+  /**
+   * Calls back when all remaining work is deferred, or after this many milliseconds of real time. Deferred work holds one count from before this call until it
+   * is done.
+   */
+  defer(run: () => void, withinMs: number): void;
+}
+
+/** The next step after a reconcile: none, or another reconcile of the key after this time. `periodic`: as `repeats` of a Clock's timers. */
+// biome-ignore lint/suspicious/noConfusingVoidType: an async function that returns nothing is the usual reconcile
+export type ReconcileResult = { readonly requeueAfterMs: number; readonly periodic?: RecurringTimerKind } | undefined | void;
+
+/**
+ * Reconciles one key (`namespace/name`, or `name`): reads informers, decides (plan.ts), acts. After an error, the queue tries the key again with client-go's
+ * back-off (5 ms doubling to 1000 s, or to `longestRetryMs`).
+ */
+export type Reconcile = (key: string) => Promise<ReconcileResult>;
+
+export interface WorkQueue {
+  /** Reconciles the key soon; a key that waits is not added twice, and a running one runs again afterwards. */
+  add(key: string): void;
+  addAfter(key: string, ms: number, periodic?: RecurringTimerKind): void;
+  stop(): void;
+}
+
+export interface QueueOptions {
+  readonly name: string;
+  /** How many keys run at a time; 1 by default. */
+  readonly workers?: number;
+  /** Milliseconds for which the queue waits for other work; absent: none. For summaries of many objects, where one reconcile can serve a hundred changes. */
+  readonly batchDelayMs?: number;
+  /** Which keys may wait that long; all by default. A key that may not wait starts the waiting ones too. */
+  canDelay?(key: string): boolean;
+  /** How many pods one reconcile of the key looks at. With hundreds, the key waits while other work goes on, so that one look serves many changes. */
+  sizeOf?(key: string): number;
+  readonly reconcile: Reconcile;
+}
+
+/** A started controller. */
+export interface RunningController {
+  stop(): void;
+}
+
+/** The controller in a folder's index.ts. `start` connects informers to a queue and returns at once. */
+export interface Controller {
+  readonly name: string;
+  /** Its start reads the objects of all kinds. In a large cluster it starts when the others have done the new work. */
+  readonly readsAll?: true | undefined;
+  start(ctx: ControllerContext): RunningController;
+}

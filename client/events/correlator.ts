@@ -1,0 +1,99 @@
+import type { Event } from "../api.js";
+import { type Digest, digest, DigestLruCache } from "./digest-lru-cache.js";
+import { timestamp } from "../helpers/time.js";
+
+/** Sources: client-go tools/record/events_cache.go. */
+const CACHE_SIZE = 4096;
+const AGGREGATE_AFTER = 10;
+const AGGREGATE_WINDOW_MS = 600_000;
+const SPAM_BURST = 25;
+const SPAM_REFILL_MS = 300_000;
+
+/** The write for an Event: a new one, or a patch of an earlier one. `key` orders writes about one Event. */
+export interface EventCorrelateResult {
+  readonly key: Digest;
+  readonly event: Event;
+  readonly patch?: { readonly count: number; readonly lastTimestamp: string; readonly message: string };
+}
+
+/** The name of an Event, and how often it was seen, when that was more than once. */
+type RepeatedEvent = string | { readonly name: string; readonly count: number };
+
+const nameIn = (seen: RepeatedEvent): string => (typeof seen === "string" ? seen : seen.name);
+const countIn = (seen: RepeatedEvent): number => (typeof seen === "string" ? 1 : seen.count);
+
+const join = (...parts: (string | undefined)[]): string => parts.map((part) => part ?? "").join("\u0000");
+
+/** Merges and drops the Events of one recorder, with the limits of client-go's EventCorrelator. */
+export class EventCorrelator {
+  /** The messages, and the time of the last one. Mostly there is one. */
+  private readonly groups = new DigestLruCache<Digest | readonly Digest[]>(CACHE_SIZE);
+  /** The time is that of the first Event. */
+  private readonly seen = new DigestLruCache<RepeatedEvent>(CACHE_SIZE);
+  /** The time is when the bucket of tokens is full again. */
+  private readonly buckets = new DigestLruCache<undefined>(CACHE_SIZE);
+
+  /** `newName` names a combined Event about `involved`. Undefined: the Event is dropped. Times are milliseconds since the epoch. */
+  correlate(event: Event, now: number, newName: (involved: string) => string): EventCorrelateResult | undefined {
+    const { involvedObject: o } = event;
+    // One correlator has one source and one reporter, and a uid stands for kind, namespace and name.
+    const involved = o.uid ? join(o.uid, o.apiVersion, event.type) : join(o.kind, o.namespace, o.name, "", o.apiVersion, event.type);
+    const about = digest(involved);
+    const group = digest(join(involved, event.reason));
+    const record = this.groups.get(group);
+    const message = digest(event.message ?? "");
+    let messages = record && now - record.time <= AGGREGATE_WINDOW_MS ? [record.value].flat() : [];
+    if (!messages.includes(message)) messages = messages.concat(message);
+    const isCombined = messages.length >= AGGREGATE_AFTER;
+    if (isCombined) messages = messages.slice(1);
+    this.groups.set(group, now, messages.length === 1 ? message : messages);
+
+    let key = digest(join(involved, o.fieldPath, event.reason, event.message));
+    let observed = event;
+    if (isCombined) {
+      key = group;
+      // As upstream, the combined Event does not say who reports it.
+      const { reportingComponent: _, reportingInstance: __, ...rest } = event;
+      observed = {
+        ...rest,
+        metadata: { name: newName(o.name ?? ""), namespace: event.metadata.namespace },
+        message: `(combined from similar events): ${event.message}`,
+        count: 1,
+        firstTimestamp: timestamp(now),
+        lastTimestamp: timestamp(now),
+        reportingComponent: "",
+        reportingInstance: "",
+      };
+    }
+
+    const before = this.seen.get(key);
+    let patch: EventCorrelateResult["patch"];
+    if (before) {
+      const count = countIn(before.value) + 1;
+      observed = { ...observed, metadata: { ...observed.metadata, name: nameIn(before.value) }, firstTimestamp: timestamp(before.time), count };
+      patch = { count, lastTimestamp: observed.lastTimestamp ?? "", message: observed.message ?? "" };
+    }
+    const { metadata, count = 1 } = observed;
+    const name = metadata.name ?? "";
+    this.seen.set(key, before?.time ?? now, count === 1 ? name : { name, count });
+    return this.accept(about, now) ? { key, event: observed, patch } : undefined;
+  }
+
+  /** The present name of an Event. */
+  nameOf(key: Digest): string | undefined {
+    const seen = this.seen.get(key);
+    return seen && nameIn(seen.value);
+  }
+  /** The Event was written under another name than the given one. */
+  rename(key: Digest, name: string): void {
+    const seen = this.seen.get(key);
+    if (seen) this.seen.set(key, seen.time, typeof seen.value === "string" ? name : { ...seen.value, name });
+  }
+
+  private accept(about: Digest, now: number): boolean {
+    const full = Math.max(now, this.buckets.get(about)?.time ?? now);
+    const accepted = full - now <= (SPAM_BURST - 1) * SPAM_REFILL_MS;
+    this.buckets.set(about, accepted ? full + SPAM_REFILL_MS : full, undefined);
+    return accepted;
+  }
+}

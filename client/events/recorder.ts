@@ -1,0 +1,137 @@
+import type { Client } from "../client.js";
+import { EVENTS, type Event, type KubeObject } from "../api.js";
+import { type EventCorrelateResult, EventCorrelator } from "./correlator.js";
+import { isNamespaceTerminating, isNotFound, errorMessage } from "../errors.js";
+import { createEvent, type EventNameGenerator } from "./names.js";
+import type { Digest } from "./digest-lru-cache.js";
+import { timestamp } from "../helpers/time.js";
+import type { ActivityTracker, Clock, Logger, EventRecorder } from "../component/types.js";
+
+interface RecorderDeps {
+  readonly client: Client;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly activity: ActivityTracker;
+  readonly eventNames: EventNameGenerator;
+  /** Events are written from then on, because a server that starts has more urgent work. Undefined: at once. */
+  readonly begun?: Promise<void> | undefined;
+}
+
+/** The user that writes a component's Events, and its field manager. */
+function recorderIdentity(component: string, host: string | undefined): [user: string, manager: string] {
+  if (component === "kubelet") return [`system:node:${host ?? ""}`, "kubelet"];
+  if (component === "default-scheduler") return ["system:kube-scheduler", "kube-scheduler"];
+  // upstream's disruption controller uses the name of the whole manager
+  const account = component === "controllermanager" ? "disruption-controller" : component;
+  return [`system:serviceaccount:kube-system:${account}`, "kube-controller-manager"];
+}
+
+/**
+ * The recorders of one cluster, one for each component and host. Callers do not wait for the writes; writes about one Event follow each other. Source:
+ * client-go tools/record.
+ */
+export function createRecorders(deps: RecorderDeps): (component: string, host?: string) => EventRecorder {
+  const made = new Map<string, EventRecorder>();
+  return (component, host) => {
+    const id = `${component}\u0000${host ?? ""}`;
+    let recorder = made.get(id);
+    if (!recorder) {
+      recorder = createRecorder(deps, component, host);
+      made.set(id, recorder);
+    }
+    return recorder;
+  };
+}
+
+function createRecorder(deps: RecorderDeps, component: string, host: string | undefined): EventRecorder {
+  const events = deps.client.as(...recorderIdentity(component, host)).resource<Event>(EVENTS);
+  const correlator = new EventCorrelator();
+  const inFlight = new Map<Digest, Promise<void>>();
+  let hasBegun = deps.begun === undefined;
+  void deps.begun?.then(() => {
+    hasBegun = true;
+  });
+
+  const write = async ({ key, event, patch }: EventCorrelateResult): Promise<void> => {
+    const { namespace = "" } = event.metadata;
+    // earlier writes about the Event have ended, so its final name is known
+    const name = correlator.nameOf(key) ?? event.metadata.name ?? "";
+    try {
+      if (patch) {
+        try {
+          await events.patch(namespace, name, "application/strategic-merge-patch+json", patch);
+          return;
+        } catch (error) {
+          // The Event may have expired meanwhile: then a new one is written.
+          if (!isNotFound(error)) throw error;
+        }
+      }
+      const free = await createEvent(events, event, name, () => deps.eventNames(event.involvedObject.name ?? "", deps.clock.now()));
+      if (free !== name) correlator.rename(key, free);
+    } catch (error) {
+      if (!isNamespaceTerminating(error)) deps.log.debug({ component, event: name, error: errorMessage(error) }, "the server rejected an event");
+    }
+  };
+
+  const send = (result: EventCorrelateResult): void => {
+    deps.activity.begin();
+    const before = inFlight.get(result.key);
+    const written = (before ? before.then(() => write(result)) : write(result)).then(() => {
+      if (inFlight.get(result.key) === written) inFlight.delete(result.key);
+      deps.activity.end();
+    });
+    inFlight.set(result.key, written);
+  };
+
+  return {
+    event(about, type, reason, message, fieldPath) {
+      const now = deps.clock.now();
+      const name = deps.eventNames(about.metadata.name ?? "", now);
+      const event = makeEvent(about, { type, reason, message, fieldPath }, { component, host }, name, now);
+      const result = correlator.correlate(event, now, (involved) => deps.eventNames(involved, now));
+      if (!result) return;
+      if (hasBegun) send(result);
+      else void deps.begun?.then(() => send(result));
+    },
+  };
+}
+
+interface EventText {
+  readonly type: string;
+  readonly reason: string;
+  readonly message: string;
+  readonly fieldPath: string | undefined;
+}
+
+interface EventReporter {
+  readonly component: string;
+  readonly host: string | undefined;
+}
+
+function makeEvent(about: KubeObject, { type, reason, message, fieldPath }: EventText, { component, host }: EventReporter, name: string, now: number): Event {
+  const { metadata } = about;
+  return {
+    apiVersion: "v1",
+    kind: "Event",
+    // Events about cluster-scoped objects are in the default namespace.
+    metadata: { name, namespace: metadata.namespace || "default" },
+    involvedObject: {
+      kind: about.kind,
+      namespace: metadata.namespace,
+      name: metadata.name,
+      uid: metadata.uid,
+      apiVersion: about.apiVersion,
+      resourceVersion: metadata.resourceVersion,
+      ...(fieldPath ? { fieldPath } : {}),
+    },
+    reason,
+    message,
+    source: { component, ...(host ? { host } : {}) },
+    firstTimestamp: timestamp(now),
+    lastTimestamp: timestamp(now),
+    count: 1,
+    type,
+    reportingComponent: component,
+    reportingInstance: host ?? "",
+  };
+}

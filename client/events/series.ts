@@ -1,0 +1,122 @@
+/**
+ * Events of the newer kind (events.k8s.io), as the scheduler writes them. The first repetition turns an Event into a series; further ones only count in memory.
+ * Source: client-go tools/events.
+ */
+import type { Client } from "../client.js";
+import { EVENTS, type Event, type KubeObject } from "../api.js";
+import { isNotFound, errorMessage } from "../errors.js";
+import { createEvent } from "./names.js";
+import { type Digest, digest } from "./digest-lru-cache.js";
+import { microTimestamp } from "../helpers/time.js";
+import type { ControllerContext } from "../component/types.js";
+
+/** How long an Event without repetition is remembered, in milliseconds. */
+const WINDOW_MS = 6 * 60_000;
+/** Most Events that are remembered: the limit of client-go for the older kind. */
+const CACHE_SIZE = 4096;
+/** Most bytes in a note. */
+const NOTE_LIMIT = 1024;
+
+interface SeriesRecord {
+  /** When the Event was first written, and its note. All other fields are the same in a repetition. */
+  readonly since: number;
+  readonly note: string;
+  /** The Event's name, once it is written. */
+  name: string | Promise<string>;
+  last: number;
+  repeated: boolean;
+}
+
+/** The object that an Event is about, and a related one. */
+interface RelatedObjects {
+  readonly regarding: KubeObject;
+  readonly related: KubeObject;
+}
+
+export type EventSeriesRecorder = (about: KubeObject | RelatedObjects, type: "Normal" | "Warning", reason: string, action: string, note: string) => void;
+
+function objectReference({ kind = "Pod", apiVersion = "v1", metadata }: KubeObject): Event["involvedObject"] {
+  const { namespace, name, uid, resourceVersion } = metadata;
+  return { kind, namespace, name, uid, apiVersion, resourceVersion };
+}
+
+const truncateNote = (note: string): string => (note.length <= NOTE_LIMIT ? note : `${note.slice(0, NOTE_LIMIT - 4)} ...`);
+
+/** `component` is the reporter, such as `default-scheduler`. Never throws, never waits. */
+export function createEventSeriesRecorder(ctx: ControllerContext, client: Client, component: string): EventSeriesRecorder {
+  const events = client.resource<Event>(EVENTS);
+  const seen = new Map<Digest, SeriesRecord>();
+  const forget = (now: number): void => {
+    // The oldest come first: an entry that is used moves to the end.
+    for (const [key, entry] of seen) {
+      if (seen.size < CACHE_SIZE && entry.last + WINDOW_MS > now) break;
+      seen.delete(key);
+    }
+  };
+  /** Does not wait for the write; as upstream, an Event whose write fails is lost. */
+  const write = async <T>(run: () => Promise<T>): Promise<T | undefined> => {
+    ctx.activity.begin();
+    try {
+      return await run();
+    } catch (error) {
+      ctx.log.debug({ component, error: errorMessage(error) }, "the server rejected an event");
+      return undefined;
+    } finally {
+      ctx.activity.end();
+    }
+  };
+  return (about, type, reason, action, text) => {
+    const { regarding, related } = "regarding" in about ? (about as RelatedObjects) : { regarding: about as KubeObject, related: undefined };
+    const now = ctx.clock.now();
+    forget(now);
+    const involvedObject = objectReference(regarding);
+    const relatedObject = related && objectReference(related);
+    const key = digest([type, action, reason, ...[involvedObject, relatedObject].flatMap((o) => [o?.uid, o?.resourceVersion])].join("/"));
+    const { name: object = "" } = regarding.metadata;
+    // Events about cluster-scoped objects are in the default namespace.
+    const namespace = regarding.metadata.namespace || "default";
+    const eventOf = (name: string, note: string, since: number): Event => ({
+      apiVersion: "v1",
+      kind: "Event",
+      metadata: { name, namespace },
+      involvedObject,
+      ...(relatedObject ? { related: relatedObject } : {}),
+      reason,
+      message: note,
+      source: {},
+      type,
+      eventTime: microTimestamp(since),
+      action,
+      reportingComponent: component,
+      reportingInstance: `${component}-control-plane`,
+    });
+    const before = seen.get(key);
+    if (before) {
+      seen.delete(key);
+      before.last = now;
+      seen.set(key, before);
+      if (before.repeated) return;
+      before.repeated = true;
+      const series = { count: 2, lastObservedTime: microTimestamp(now) };
+      void write(async () => {
+        const name = await before.name;
+        try {
+          await events.patch(namespace, name, "application/merge-patch+json", { series });
+        } catch (error) {
+          if (!isNotFound(error)) throw error;
+          await events.create(namespace, { ...eventOf(name, before.note, before.since), series });
+        }
+      });
+      return;
+    }
+    const name = ctx.eventNames(object, now);
+    const note = truncateNote(text);
+    const written = write(() => createEvent(events, eventOf(name, note, now), name, () => ctx.eventNames(object, ctx.clock.now())));
+    const remembered: SeriesRecord = { since: now, note, name, last: now, repeated: false };
+    remembered.name = written.then((free = name) => {
+      remembered.name = free;
+      return free;
+    });
+    seen.set(key, remembered);
+  };
+}

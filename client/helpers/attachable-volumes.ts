@@ -1,0 +1,65 @@
+/**
+ * How controller and kubelet name a volume that is attached to nodes. Pure. Sources: k8s.io/csi-translation-lib, pkg/volume/util (GetUniqueVolumeName,
+ * GetVolumesInUse), pkg/volume/csi csi_plugin.go.
+ */
+import { BETA_ZONE, ZONE } from "../../api/kinds/core/node/labels.js";
+import type { CSIDriver, Node, PersistentVolume } from "../api.js";
+
+/** On a Node: the controller attaches its volumes, not its kubelet. */
+export const CONTROLLER_MANAGED_ATTACH_ANNOTATION = "volumes.kubernetes.io/controller-managed-attach-detach";
+
+/** In-tree plugins that CSI drivers have replaced. */
+const MIGRATED: Readonly<Record<string, string>> = {
+  "kubernetes.io/aws-ebs": "ebs.csi.aws.com",
+  "kubernetes.io/gce-pd": "pd.csi.storage.gke.io",
+  "kubernetes.io/azure-disk": "disk.csi.azure.com",
+  "kubernetes.io/azure-file": "file.csi.azure.com",
+  "kubernetes.io/cinder": "cinder.csi.openstack.org",
+  "kubernetes.io/vsphere-volume": "csi.vsphere.vmware.com",
+  "kubernetes.io/portworx-volume": "pxd.portworx.com",
+};
+/** The CSI driver that replaces an in-tree plugin; undefined for other names. */
+export const migratedDriver = (plugin: string): string | undefined => MIGRATED[plugin];
+
+export interface AttachableVolume {
+  readonly driver: string;
+  /** The driver's name for the volume. */
+  readonly handle: string;
+  /** The volume's name in the status of a Node. */
+  readonly uniqueName: string;
+}
+
+const toAttachableVolume = (driver: string | undefined, handle: string): AttachableVolume | undefined =>
+  driver === undefined ? undefined : { driver, handle, uniqueName: `kubernetes.io/csi/${driver}^${handle}` };
+
+/** The handle of a GCE disk contains the volume's zone or region. */
+function gceHandle(volume: PersistentVolume, disk: string): string {
+  const labels = volume.metadata.labels ?? {};
+  const zones = (labels[ZONE] ?? labels[BETA_ZONE] ?? "").split("__");
+  if (zones.length === 1) return `projects/UNSPECIFIED/zones/${zones[0] || "UNSPECIFIED"}/disks/${disk}`;
+  return `projects/UNSPECIFIED/regions/${zones[0].replace(/-[^-]*$/, "")}/disks/${disk}`;
+}
+
+/** The volume as its CSI driver knows it. In-tree volumes are translated; undefined for a volume without a driver. */
+export function translateToCsi(volume: PersistentVolume): AttachableVolume | undefined {
+  const { spec } = volume;
+  if (spec.csi) return toAttachableVolume(spec.csi.driver, spec.csi.volumeHandle);
+  // An EBS volume may be named with its zone, `aws://zone/id`.
+  if (spec.awsElasticBlockStore) return toAttachableVolume(migratedDriver("kubernetes.io/aws-ebs"), spec.awsElasticBlockStore.volumeID.replace(/^aws:\/\/.*\//, ""));
+  if (spec.gcePersistentDisk) return toAttachableVolume(migratedDriver("kubernetes.io/gce-pd"), gceHandle(volume, spec.gcePersistentDisk.pdName));
+  if (spec.azureDisk) return toAttachableVolume(migratedDriver("kubernetes.io/azure-disk"), spec.azureDisk.diskURI);
+  if (spec.azureFile) return toAttachableVolume(migratedDriver("kubernetes.io/azure-file"), `#${spec.azureFile.secretName}#${spec.azureFile.shareName}#`);
+  if (spec.cinder) return toAttachableVolume(migratedDriver("kubernetes.io/cinder"), spec.cinder.volumeID);
+  if (spec.vsphereVolume) return toAttachableVolume(migratedDriver("kubernetes.io/vsphere-volume"), spec.vsphereVolume.volumePath);
+  if (spec.portworxVolume) return toAttachableVolume(migratedDriver("kubernetes.io/portworx-volume"), spec.portworxVolume.volumeID);
+  return undefined;
+}
+
+/** The volume when it must be attached. A driver without a CSIDriver object needs that too. Source: csi_plugin.go skipAttach. */
+export function getAttachableVolume(volume: PersistentVolume, driver: (name: string) => CSIDriver | undefined): AttachableVolume | undefined {
+  const found = translateToCsi(volume);
+  return found && driver(found.driver)?.spec.attachRequired !== false ? found : undefined;
+}
+
+/** Whether the controller attaches volumes to the node. Only the presence of the annotation counts. Source: attach_detach_controller.go nodeUpdate. */
+export const isControllerAttached = (node: Pick<Node, "metadata"> | undefined): boolean => node?.metadata.annotations?.[CONTROLLER_MANAGED_ATTACH_ANNOTATION] !== undefined;

@@ -1,0 +1,60 @@
+/**
+ * How the status of a claim shows its expansion. The resizer writes the first steps, the kubelet the last. Pure. Sources: kubernetes-csi/external-resizer
+ * pkg/util, pkg/controller/resize_status.go; pkg/volume/util/resize_util.go.
+ */
+import type { PersistentVolumeClaimCondition, PersistentVolumeClaimStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { PersistentVolumeClaim } from "../api.js";
+
+/** The states of status.allocatedResourceStatuses; absent once the expansion is complete. */
+type ResizeState = "ControllerResizeInProgress" | "ControllerResizeInfeasible" | "NodeResizePending" | "NodeResizeInProgress" | "NodeResizeInfeasible";
+
+/** On a claim: the driver has completed the expansion, and no node has to expand a file system. */
+export const NODE_EXPANSION_NOT_REQUIRED = "volume.kubernetes.io/node-expansion-not-required";
+
+const RESIZE_CONDITIONS: ReadonlySet<string> = new Set(["Resizing", "FileSystemResizePending", "ControllerResizeError", "NodeResizeError"]);
+
+export const resizeState = (claim: PersistentVolumeClaim): ResizeState | undefined =>
+  (claim.status?.allocatedResourceStatuses?.storage as ResizeState | undefined) || undefined;
+
+/** The conditions with the given resize conditions. `keepOld`: old resize conditions of other types stay. */
+export function mergeResizeConditions(
+  old: readonly PersistentVolumeClaimCondition[] | undefined,
+  fresh: readonly PersistentVolumeClaimCondition[],
+  keepOld: boolean,
+): PersistentVolumeClaimCondition[] {
+  const left = new Map(fresh.map((condition) => [condition.type, condition]));
+  const merged: PersistentVolumeClaimCondition[] = [];
+  for (const condition of old ?? []) {
+    const replacement = left.get(condition.type);
+    left.delete(condition.type);
+    if (replacement) merged.push(replacement);
+    else if (keepOld || !RESIZE_CONDITIONS.has(condition.type)) merged.push(condition);
+  }
+  return [...merged, ...left.values()];
+}
+
+/** The claim with a changed status; empty lists and maps are left out, as in JSON. */
+export function withClaimStatus(claim: PersistentVolumeClaim, change: Partial<PersistentVolumeClaimStatus>): PersistentVolumeClaim {
+  const status = { ...claim.status, ...change };
+  for (const field of ["conditions", "allocatedResources", "allocatedResourceStatuses"] as const)
+    if (!status[field] || Object.keys(status[field]).length === 0) delete status[field];
+  return { ...claim, status };
+}
+
+/** status.allocatedResourceStatuses with `state` for storage, or without storage. */
+export function resizeStates(claim: PersistentVolumeClaim, state: ResizeState | undefined): Record<string, string> {
+  const { storage: _, ...others } = claim.status?.allocatedResourceStatuses ?? {};
+  return state ? { ...others, storage: state } : others;
+}
+
+/** The expansion is complete: the claim has `size`. Source: MarkNodeExpansionFinishedWithRecovery. */
+export const markResizeFinished = (claim: PersistentVolumeClaim, size: string): PersistentVolumeClaim =>
+  withClaimStatus(claim, {
+    capacity: { ...claim.status?.capacity, storage: size },
+    allocatedResourceStatuses: resizeStates(claim, undefined),
+    conditions: mergeResizeConditions(claim.status?.conditions, [], false),
+  });
+
+/** The node has started its part of the expansion. Source: MarkNodeExpansionInProgress. */
+export const markNodeResizeInProgress = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
+  withClaimStatus(claim, { allocatedResourceStatuses: resizeStates(claim, "NodeResizeInProgress") });

@@ -1,0 +1,51 @@
+/** Which claims on devices a pod uses: the same rules for all components. Pure. Source: k8s.io/dynamic-resource-allocation/resourceclaim. */
+import type { Informer } from "../client.js";
+import type * as core from "../../api/kinds/schema/api/core.v1.js";
+import type * as v1 from "../../api/kinds/schema/api/resource.v1.js";
+import type { WithObjectMeta, Pod } from "../api.js";
+import { controllerOf } from "./pod-template.js";
+
+export type ResourceClaim = WithObjectMeta<v1.ResourceClaim>;
+export type ResourceClaimTemplate = WithObjectMeta<v1.ResourceClaimTemplate>;
+export type DeviceClass = WithObjectMeta<v1.DeviceClass>;
+export type ResourceSlice = WithObjectMeta<v1.ResourceSlice>;
+
+const ref = (resource: string) => ({ group: "resource.k8s.io", version: "v1", resource });
+export const RESOURCE_CLAIMS = ref("resourceclaims");
+export const RESOURCE_CLAIM_TEMPLATES = ref("resourceclaimtemplates");
+export const DEVICE_CLASSES = ref("deviceclasses");
+export const RESOURCE_SLICES = ref("resourceslices");
+
+/** The claim for an entry of a pod. `own`: it was made for the pod; "missing": it is not made yet; "unneeded": the pod needs none. */
+type PodClaimReference = { readonly name: string; readonly own: boolean } | "missing" | "unneeded";
+
+export function resolvePodClaim(pod: Pod, entry: core.PodResourceClaim): PodClaimReference {
+  if (entry.resourceClaimName) return { name: entry.resourceClaimName, own: false };
+  const made = pod.status?.resourceClaimStatuses?.find((status) => status.name === entry.name);
+  if (!made) return "missing";
+  return made.resourceClaimName ? { name: made.resourceClaimName, own: true } : "unneeded";
+}
+
+/** Whether a pod uses claims: its own, or the one that the scheduler has made for its extended resources. */
+export const usesClaims = ({ spec, status }: Pod): boolean => spec.resourceClaims !== undefined || status?.extendedResourceClaimStatus !== undefined;
+
+/** The known names of the claims that a pod uses. */
+export function podClaimNames(pod: Pod): string[] {
+  const names = (pod.spec.resourceClaims ?? []).flatMap((entry) => {
+    const reference = resolvePodClaim(pod, entry);
+    return typeof reference === "object" ? [reference.name] : [];
+  });
+  const extended = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
+  return extended ? [...names, extended] : names;
+}
+
+export const isClaimForPod = (pod: Pod, claim: ResourceClaim): boolean => controllerOf(claim)?.uid === pod.metadata.uid;
+
+const BY_CLAIM = "resourceclaim/claim";
+
+/** Adds the index for `podsUsingClaim`. */
+export const addClaimIndex = (pods: Informer<Pod>): void =>
+  pods.addIndex(BY_CLAIM, (pod) => (usesClaims(pod) ? podClaimNames(pod).map((name) => `${pod.metadata.namespace}/${name}`) : []));
+
+/** The pods that use a claim; `key` is its namespace and name. */
+export const podsUsingClaim = (pods: Informer<Pod>, key: string): readonly Pod[] => pods.byIndex(BY_CLAIM, key);

@@ -1,0 +1,91 @@
+import { type Document, isMap, isScalar, isSeq, type Node, parseDocument, visit, type YAMLMap, YAMLSeq } from "yaml";
+import { KubeconfigError } from "./error.js";
+import type { KubeconfigEntries, KubeconfigItem } from "./entries.js";
+
+type KubeconfigSection = "clusters" | "users" | "contexts";
+
+/** A kubeconfig that can be changed. Unchanged parts keep their order, comments and format. */
+export interface KubeconfigDocument {
+  config(): KubeconfigEntries;
+  /** Sets a field of the item with this name, and adds the item if it is missing. */
+  put(list: KubeconfigSection, name: string, field: string, value: object): void;
+  remove(list: KubeconfigSection, name: string): void;
+  setCurrent(context: string): void;
+  text(): string;
+}
+
+/** Throws KubeconfigError for a text that kubectl cannot read either. */
+export function openKubeconfig(text: string): KubeconfigDocument {
+  // values stay text, because a schema would write 012 as 12
+  const document = parseDocument(text, { schema: "failsafe" });
+  const reason = document.errors[0]?.message.split("\n")[0].replace(/:$/, "");
+  if (reason) throw new KubeconfigError(reason);
+  document.contents ??= document.createNode({ apiVersion: "v1", kind: "Config" }) as never;
+  const root = document.contents as Node;
+  if (!isMap(root)) throw new KubeconfigError("it holds no fields");
+  const kind = root.get("kind");
+  if (kind !== undefined && kind !== "Config") throw new KubeconfigError(`it holds an object of kind ${String(kind)}`);
+  const json = root.flow === true;
+  const node = (value: unknown): Node => quoteAmbiguousScalars(document.createNode(value, { flow: json }));
+  const list = (name: KubeconfigSection): YAMLSeq => {
+    const found = root.get(name, true) as unknown;
+    if (isSeq(found)) {
+      if (found.items.length === 0) found.flow = json;
+      return found as YAMLSeq;
+    }
+    if (found !== undefined && !(isScalar(found) && ["", "~", "null"].includes(String(found.value ?? "")))) throw new KubeconfigError(`${name} is not a list`);
+    const made = new YAMLSeq(document.schema);
+    made.flow = json;
+    root.set(name, made);
+    return made;
+  };
+  const find = (items: YAMLSeq, name: string): number => items.items.findIndex((item) => isMap(item) && item.get("name") === name);
+  return {
+    config: () => readEntries(document),
+    put(name, item, field, value) {
+      const items = list(name);
+      const at = find(items, item);
+      if (at < 0) items.add(node({ name: item, [field]: value }));
+      else (items.items[at] as YAMLMap).set(field, node(value));
+    },
+    remove(name, item) {
+      const items = list(name);
+      const at = find(items, item);
+      if (at >= 0) items.delete(at);
+    },
+    setCurrent: (context) => root.set("current-context", node(context)),
+    text() {
+      const written = document.toString({
+        lineWidth: 0,
+        // as in the file; kubectl does not indent lists
+        indentSeq: /^(?:clusters|users|contexts):[^\n]*\n(?:[ \t]*(?:#[^\n]*)?\n)*[ \t]+- /m.test(text),
+        ...(json ? { defaultStringType: "QUOTE_DOUBLE", defaultKeyType: "QUOTE_DOUBLE" } : {}),
+      });
+      return text.includes("\r\n") ? written.replace(/\r?\n/g, "\r\n") : written;
+    },
+  };
+}
+
+function readEntries(document: Document): KubeconfigEntries {
+  let plain: Record<string, unknown>;
+  try {
+    plain = document.toJS();
+  } catch (error) {
+    throw new KubeconfigError((error as Error).message);
+  }
+  const items = (list: KubeconfigSection): KubeconfigItem[] => (Array.isArray(plain[list]) ? plain[list].filter((item) => typeof item === "object") : []);
+  const current = plain["current-context"];
+  return { clusters: items("clusters"), users: items("users"), contexts: items("contexts"), current: typeof current === "string" ? current : undefined };
+}
+
+/** Quotes texts that YAML would otherwise read as another type. */
+function quoteAmbiguousScalars<T extends Node>(node: T): T {
+  visit(node, {
+    Scalar(key, scalar) {
+      if (key === "key" || (/^[A-Za-z][\w./:@+=-]*$/.test(String(scalar.value)) && !/^(true|false|null|yes|no|on|off|y|n)$/i.test(String(scalar.value))))
+        return;
+      scalar.type = "QUOTE_DOUBLE";
+    },
+  });
+  return node;
+}

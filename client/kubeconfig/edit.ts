@@ -1,0 +1,104 @@
+import { type KubeconfigDocument, openKubeconfig } from "./document.js";
+import { type KubeconfigEntries, contextExtensions, itemFields, type IsClusterGone, hasOurCA, readOwnerExtension, type KubeconfigItem, findByName, chooseEntryNames, ownedEntryNames } from "./entries.js";
+import { type AdminConnection, clusterFields, type OwnerExtension, NAME, type KubeconfigOwner } from "./render.js";
+import { isUserOf } from "./user.js";
+
+/** The context of a cluster in a file, and the context that was current before. */
+export interface ContextChange {
+  readonly context: string;
+  readonly previous?: string;
+}
+
+/** Adds a cluster to the text of a kubeconfig, and makes its context the current one. Throws KubeconfigError. */
+export function putCluster(text: string, connection: AdminConnection, owner: KubeconfigOwner, gone: IsClusterGone): ContextChange & { readonly text: string } {
+  const opened = openKubeconfig(text);
+  const config = opened.config();
+  const { context, cluster, user } = chooseEntryNames(config, owner, gone);
+  const old = findByName(config.contexts, context);
+  const previous = config.current === context ? readOwnerExtension(old)?.previousContext : config.current || undefined;
+  const fields = clusterFields(connection);
+  // user settings such as a namespace stay only if it is the same cluster
+  const same = itemFields(findByName(config.clusters, cluster), "cluster")["certificate-authority-data"] === fields["certificate-authority-data"];
+  // users of an earlier cluster with this name are removed
+  if (!same && old) removeUsers(opened, userContexts(config, [old]));
+  opened.put("clusters", cluster, "cluster", fields);
+  opened.put("users", user, "user", { token: connection.token });
+  opened.put("contexts", context, "context", {
+    ...(same ? itemFields(old, "context") : {}),
+    cluster,
+    user,
+    extensions: withOwnerExtension(same ? old : undefined, { ...owner, previousContext: previous }),
+  });
+  opened.setCurrent(context);
+  return { text: opened.text(), context, previous };
+}
+
+const withOwnerExtension = (context: KubeconfigItem | undefined, mark: OwnerExtension): KubeconfigItem[] => [
+  ...contextExtensions(context).filter((extension) => extension.name !== NAME),
+  { name: NAME, extension: Object.fromEntries(Object.entries(mark).flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]]))) },
+];
+
+/** The contexts that were removed, and the context that is current now. */
+export interface RemovedContexts {
+  readonly contexts: readonly string[];
+  readonly current?: string;
+}
+
+/**
+ * Removes mockube clusters from the text of a kubeconfig: that of a state folder, or all. If one of them was current, the context from before it becomes
+ * current again. Throws KubeconfigError.
+ */
+export function removeClusters(text: string, state?: string): RemovedContexts & { readonly text: string } {
+  const opened = openKubeconfig(text);
+  const config = opened.config();
+  const ours = config.contexts.filter((context) => {
+    const mark = readOwnerExtension(context);
+    if (state !== undefined) return mark?.state === state;
+    const place = ownedEntryNames(context);
+    // an entry without a mark comes from a version that wrote none
+    return mark !== undefined || (place !== undefined && place.context === place.cluster && hasOurCA(findByName(config.clusters, place.cluster)));
+  });
+  if (ours.length === 0) return { text, contexts: [], current: config.current };
+  /** The users of the removed clusters. */
+  const users = userContexts(config, ours);
+  const left = config.contexts.filter((context) => !ours.includes(context) && !users.includes(context));
+  /** The last context before this one that is not removed. */
+  const earlier = (name: string | undefined): string => {
+    const seen = new Set<string>();
+    for (let at = name; at && !seen.has(at); at = readOwnerExtension(findByName(ours, at))?.previousContext) {
+      seen.add(at);
+      if (findByName(left, at)) return at;
+    }
+    return "";
+  };
+  for (const context of ours) remove(opened, context);
+  removeUsers(opened, users);
+  for (const context of left) {
+    const mark = readOwnerExtension(context);
+    if (mark?.previousContext && findByName(ours, mark.previousContext))
+      opened.put("contexts", String(context.name), "context", {
+        ...itemFields(context, "context"),
+        extensions: withOwnerExtension(context, { ...mark, previousContext: earlier(mark.previousContext) || undefined }),
+      });
+  }
+  const selected = findByName(users, config.current);
+  const from = selected ? ours.find((context) => isUserOf(selected, [context]))?.name : config.current;
+  const current = findByName(ours, from) ? earlier(from) : config.current;
+  if (current !== config.current) opened.setCurrent(current ?? "");
+  return { text: opened.text(), contexts: [...ours, ...users].map((context) => String(context.name)), current };
+}
+
+const userContexts = ({ contexts }: KubeconfigEntries, ours: readonly KubeconfigItem[]): KubeconfigItem[] =>
+  contexts.filter((context) => !ours.includes(context) && isUserOf(context, ours));
+
+function removeUsers(opened: KubeconfigDocument, users: readonly KubeconfigItem[]): void {
+  for (const { name } of users) for (const list of ["contexts", "users"] as const) opened.remove(list, String(name));
+}
+
+function remove(opened: KubeconfigDocument, context: KubeconfigItem): void {
+  const place = ownedEntryNames(context);
+  opened.remove("contexts", String(context.name));
+  if (!place) return;
+  opened.remove("clusters", place.cluster);
+  opened.remove("users", place.user);
+}

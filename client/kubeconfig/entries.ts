@@ -1,0 +1,89 @@
+import { X509Certificate } from "node:crypto";
+import { type OwnerExtension, NAME, type KubeconfigOwner, adminUserName } from "./render.js";
+
+/** An entry of a kubeconfig's lists. Values are texts: see document.ts. */
+export interface KubeconfigItem {
+  readonly name?: string;
+  readonly [field: string]: unknown;
+}
+
+export interface KubeconfigEntries {
+  readonly clusters: readonly KubeconfigItem[];
+  readonly users: readonly KubeconfigItem[];
+  readonly contexts: readonly KubeconfigItem[];
+  readonly current?: string;
+}
+
+/** The names of a cluster's entries in a file. */
+interface KubeconfigNames {
+  readonly context: string;
+  readonly cluster: string;
+  readonly user: string;
+}
+
+/** Whether the cluster of an entry with this mark and address no longer exists. */
+export type IsClusterGone = (mark: OwnerExtension, server: string) => boolean;
+
+export const itemFields = (item: KubeconfigItem | undefined, field: string): Readonly<Record<string, unknown>> => {
+  const value = item?.[field];
+  return typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
+};
+
+export const contextExtensions = (context: KubeconfigItem | undefined): readonly KubeconfigItem[] => {
+  const { extensions } = itemFields(context, "context");
+  return Array.isArray(extensions) ? extensions : [];
+};
+
+/** The data that mockube stores in a context; undefined for contexts of others. */
+export function readOwnerExtension(context: KubeconfigItem | undefined): OwnerExtension | undefined {
+  const ours = contextExtensions(context).find((e) => e?.name === NAME);
+  if (!ours) return undefined;
+  const { state, pid, previousContext } = itemFields(ours, "extension") as Partial<Record<keyof OwnerExtension, string>>;
+  return { state, pid: pid === undefined ? undefined : Number(pid), previousContext };
+}
+
+export const findByName = (list: readonly KubeconfigItem[], name: unknown): KubeconfigItem | undefined => list.find((item) => item?.name === name);
+export const contextServer = (config: KubeconfigEntries, context: KubeconfigItem): string =>
+  String(itemFields(findByName(config.clusters, itemFields(context, "context").cluster), "cluster").server);
+
+/** The names for a cluster: those that it already has in the file, or the first free ones: mockube, mockube-2, … */
+export function chooseEntryNames(config: KubeconfigEntries, { state }: KubeconfigOwner, gone: IsClusterGone): KubeconfigNames {
+  const own = state === undefined ? undefined : config.contexts.find((context) => readOwnerExtension(context)?.state === state && ownedEntryNames(context));
+  if (own) return ownedEntryNames(own) as KubeconfigNames;
+  for (let n = 1; ; n++) {
+    const name = n === 1 ? NAME : `${NAME}-${n}`;
+    if (isFree(config, name, gone)) return { context: name, cluster: name, user: adminUserName(name) };
+  }
+}
+
+/** The entries of a context that mockube wrote, if it still refers to them. The user may have renamed the context. */
+export function ownedEntryNames(context: KubeconfigItem): KubeconfigNames | undefined {
+  const { cluster, user } = itemFields(context, "context");
+  if (typeof cluster !== "string" || !/^mockube(-\d+)?$/.test(cluster) || user !== adminUserName(cluster)) return undefined;
+  return { context: String(context.name), cluster, user };
+}
+
+/** Whether no other entry uses these names, apart from those of mockube clusters that no longer exist. */
+function isFree(config: KubeconfigEntries, name: string, gone: IsClusterGone): boolean {
+  const cluster = findByName(config.clusters, name);
+  if (cluster && !hasOurCA(cluster)) return false;
+  const user = findByName(config.users, adminUserName(name));
+  if (user && Object.keys(itemFields(user, "user")).some((field) => field !== "token")) return false;
+  return config.contexts.every((context) => {
+    const place = ownedEntryNames(context);
+    if (context.name !== name && place?.cluster !== name) return true;
+    const mark = readOwnerExtension(context);
+    // an entry without a mark comes from a version that wrote none, or from the user
+    return place?.cluster === name && (mark === undefined || gone(mark, contextServer(config, context)));
+  });
+}
+
+/** Whether mockube made the cluster's certificate authority. */
+export function hasOurCA(cluster: KubeconfigItem | undefined): boolean {
+  const data = itemFields(cluster, "cluster")["certificate-authority-data"];
+  try {
+    return new X509Certificate(Buffer.from(String(data), "base64")).subject === "CN=mockube-ca";
+  } catch {
+    return false;
+  }
+}

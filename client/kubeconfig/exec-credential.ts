@@ -1,0 +1,125 @@
+/** Runs the commands that print a user's credentials, which kubeconfigs for clusters in a cloud use. Source: client-go plugin/pkg/client/auth/exec/exec.go. */
+import { spawn } from "node:child_process";
+import { isatty } from "node:tty";
+import { LinesError } from "../../api/kinds/text.js";
+import { yamlToJson } from "../../server/codec/yaml.js";
+import { effectiveInteractiveMode } from "./select-context.js";
+import { KubeconfigError } from "./error.js";
+import type { KubeconfigCluster, ExecConfig } from "./fields.js";
+
+/** The credentials that a command printed. */
+export interface ExecCredential {
+  readonly token?: string;
+  /** The certificate and its key, in PEM. */
+  readonly cert?: string;
+  readonly key?: string;
+}
+
+export interface ExecPlugin {
+  /** The current credentials. The command runs at the first call, and again when its credentials have expired. Rejects with a CredentialError. */
+  issued(): Promise<ExecCredential>;
+  /** To be called when the server has refused these credentials. */
+  refused(old: ExecCredential): Promise<void>;
+}
+
+/** The command returned no credentials, so no request was sent. */
+class CredentialError extends LinesError {
+  constructor(message: string, hint = "") {
+    super([`getting credentials: ${message}`, ...(hint ? ["", ...hint.split("\n")] : [])]);
+  }
+}
+
+const VERSIONS = ["client.authentication.k8s.io/v1beta1", "client.authentication.k8s.io/v1"];
+/** The name of the cluster's extension that is passed to the command. */
+const EXTENSION = "client.authentication.k8s.io/exec";
+
+const HINT = `It looks like you are trying to use a client-go credential plugin that is not installed.
+
+To learn more about this feature, consult the documentation available at:
+      https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins`;
+
+/** Prepares the command, which first runs when `issued` is called. Throws KubeconfigError. */
+export function execPlugin(config: ExecConfig, cluster: KubeconfigCluster, ca: Buffer | undefined, now: () => number = Date.now): ExecPlugin {
+  if (!VERSIONS.includes(config.apiVersion)) throw new KubeconfigError(`exec plugin: invalid apiVersion "${config.apiVersion}"`);
+  let last: Promise<ExecCredential & { readonly expires: number }> | undefined;
+  const ask = async () => {
+    const interactive = isInteractive(effectiveInteractiveMode(config));
+    const spec = { ...(config.provideClusterInfo && { cluster: toExecCluster(cluster, ca) }), interactive };
+    const info = JSON.stringify({ kind: "ExecCredential", apiVersion: config.apiVersion, spec });
+    return parseExecCredential(await runPlugin(config, info, interactive), config.apiVersion);
+  };
+  const renew = (): NonNullable<typeof last> => {
+    const asked = ask();
+    last = asked;
+    // after an error, the next call runs the command again
+    asked.catch(() => {
+      if (last === asked) last = undefined;
+    });
+    return asked;
+  };
+  const issued = async (): Promise<ExecCredential> => {
+    const asked = last;
+    const known = await asked;
+    if (known && known.expires >= now()) return known;
+    // another call may have run the command meanwhile
+    return last === asked ? renew() : issued();
+  };
+  return {
+    issued,
+    async refused(old) {
+      if (old === (await last)) await renew();
+    },
+  };
+}
+
+function isInteractive(mode: string): boolean {
+  const isTerminal = isatty(0);
+  if (mode === "Always" && !isTerminal) throw new CredentialError("exec plugin cannot support interactive mode: standard input is not a terminal");
+  return mode !== "Never" && isTerminal;
+}
+
+/** Source: client-go rest/exec.go ConfigToExecCluster. */
+const toExecCluster = (cluster: KubeconfigCluster, ca: Buffer | undefined) => ({
+  server: cluster.server,
+  ...(cluster["tls-server-name"] && { "tls-server-name": cluster["tls-server-name"] }),
+  ...(cluster["insecure-skip-tls-verify"] && { "insecure-skip-tls-verify": true }),
+  ...(ca && { "certificate-authority-data": ca.toString("base64") }),
+  ...(cluster["proxy-url"] && { "proxy-url": cluster["proxy-url"] }),
+  ...(cluster["disable-compression"] && { "disable-compression": true }),
+  config: cluster.extensions.find(({ name }) => name === EXTENSION)?.extension ?? null,
+});
+
+function runPlugin({ command, args, env, installHint }: ExecConfig, info: string, interactive: boolean): Promise<string> {
+  const more = Object.fromEntries(env.map(({ name, value }) => [name, value]));
+  return new Promise((resolve, reject) => {
+    const fail = (why: string, hint?: string): void => reject(new CredentialError(`exec: ${why}`, hint));
+    const child = spawn(command, args, {
+      env: { ...process.env, ...more, KUBERNETES_EXEC_INFO: info },
+      stdio: [interactive ? "inherit" : "ignore", "pipe", "inherit"],
+    });
+    let text = "";
+    child.stdout?.setEncoding("utf8").on("data", (part: string) => {
+      text += part;
+    });
+    child.on("error", ({ code, message }: NodeJS.ErrnoException) =>
+      code === "ENOENT" ? fail(`executable ${command} not found`, HINT + (installHint && `\n\n${installHint}`)) : fail(message),
+    );
+    child.on("close", (code) => (code === 0 ? resolve(text) : fail(`executable ${command} failed with exit code ${code ?? -1}`)));
+  });
+}
+
+async function parseExecCredential(output: string, wanted: string): Promise<ExecCredential & { readonly expires: number }> {
+  const { value } = await yamlToJson(output).catch((error: Error) => {
+    throw new CredentialError(`decoding stdout: ${error.message}`);
+  });
+  const { apiVersion, kind, status } = (typeof value === "object" && value !== null ? value : {}) as Readonly<Record<string, unknown>>;
+  if (apiVersion !== wanted || kind !== "ExecCredential")
+    throw new CredentialError(`exec plugin is configured to use API version ${wanted}, plugin returned version ${String(apiVersion ?? "none")}`);
+  if (typeof status !== "object" || status === null) throw new CredentialError("exec plugin didn't return a status field");
+  const { token, clientCertificateData: cert, clientKeyData: key, expirationTimestamp } = status as Readonly<Record<string, string | undefined>>;
+  if (!token && !cert && !key) throw new CredentialError("exec plugin didn't return a token or cert/key pair");
+  if (!cert !== !key) throw new CredentialError("exec plugin returned only certificate or key, not both");
+  const expires = expirationTimestamp ? Date.parse(expirationTimestamp) : Number.POSITIVE_INFINITY;
+  if (Number.isNaN(expires)) throw new CredentialError(`decoding stdout: expirationTimestamp is no time: ${expirationTimestamp}`);
+  return { token, cert, key, expires };
+}

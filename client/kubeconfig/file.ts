@@ -1,0 +1,124 @@
+import { randomBytes } from "node:crypto";
+import fs from "node:fs";
+import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { decodeText } from "../../api/kinds/text.js";
+import { KubeconfigError } from "./error.js";
+
+/** How long to wait for the lock, which kubectl holds for milliseconds. */
+const LOCK_WAIT_MS = 5000;
+const LOCK_PAUSE_MS = 20;
+
+/**
+ * Changes a kubeconfig under client-go's lock, because other programs read and change it, too. They always find either the complete old text or the new one,
+ * even if this process is killed. A link stays a link; the file keeps its mode and owner. A missing file counts as an empty text. `change` may be called more
+ * than once. Errors: KubeconfigError, or the system's. Source of the lock: tools/clientcmd/loader.go lockFile.
+ */
+export async function modifyKubeconfig(file: string, change: (text: string) => string | Promise<string>): Promise<void> {
+  const target = followLinks(path.resolve(file));
+  fs.mkdirSync(path.dirname(target), { recursive: true });
+  const found = fs.statSync(target, { throwIfNoEntry: false });
+  if (found?.isDirectory()) throw new KubeconfigError(`${file} is a folder, not a kubeconfig`);
+  // a pipe or a device is written to directly, because it must not be replaced by a file
+  if (found && !found.isFile()) return fs.writeFileSync(target, await change(""));
+  if (found) fs.accessSync(target, fs.constants.R_OK | fs.constants.W_OK);
+  for (const deadline = performance.now() + LOCK_WAIT_MS; ; ) {
+    const old = read(target);
+    const next = await change(decodeKubeconfigText(file, old));
+    if (next === old.toString()) return;
+    const made = writeReplacement(target, next, found);
+    try {
+      // the slow work is done before, because a process that is killed while it holds the lock leaves the lock behind
+      if (await withFileLocks([path.resolve(file), target], deadline, () => replace(target, old, next, made))) return;
+    } finally {
+      fs.rmSync(made.name, { force: true });
+    }
+  }
+}
+
+const read = (file: string): Buffer => (fs.existsSync(file) ? fs.readFileSync(file) : Buffer.alloc(0));
+
+function decodeKubeconfigText(file: string, bytes: Buffer): string {
+  try {
+    return decodeText(bytes, true);
+  } catch {
+    throw new KubeconfigError(`${file} is left as it is: it is no text in UTF-8 or UTF-16`);
+  }
+}
+
+/** The file at the end of a chain of links. It may be missing. */
+function followLinks(file: string): string {
+  const folder = path.dirname(file);
+  if (!fs.lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink()) return file;
+  if (fs.existsSync(file)) return fs.realpathSync(file);
+  return followLinks(path.resolve(fs.realpathSync(folder), fs.readlinkSync(file)));
+}
+
+interface ReplacementFile {
+  readonly name: string;
+  /** Whether the new file has the same owner as the old one: only root can give a file to another user. */
+  readonly fits: boolean;
+}
+
+/** Writes the new text to the disk, in a temporary file next to the old one. */
+function writeReplacement(target: string, text: string, found: fs.Stats | undefined): ReplacementFile {
+  const name = `${target}.${randomBytes(6).toString("hex")}`;
+  const descriptor = fs.openSync(name, "wx", 0o600);
+  try {
+    fs.writeFileSync(descriptor, text);
+    if (!found) return { name, fits: true };
+    if (found.size > 0) fs.fsyncSync(descriptor);
+    const { uid, gid } = fs.fstatSync(descriptor);
+    try {
+      if (uid !== found.uid || gid !== found.gid) fs.fchownSync(descriptor, found.uid, found.gid);
+      fs.fchmodSync(descriptor, found.mode & 0o777);
+      return { name, fits: true };
+    } catch {
+      return { name, fits: false };
+    }
+  } finally {
+    fs.closeSync(descriptor);
+  }
+}
+
+/** False if another program has changed the file since it was read. */
+function replace(target: string, old: Buffer, text: string, { name, fits }: ReplacementFile): boolean {
+  if (!read(target).equals(old)) return false;
+  try {
+    if (fits) {
+      fs.renameSync(name, target);
+      return true;
+    }
+  } catch (error) {
+    // a file that is mounted into a container cannot be replaced, only written
+    if ((error as NodeJS.ErrnoException).code !== "EBUSY") throw error;
+  }
+  fs.writeFileSync(target, text);
+  return true;
+}
+
+/**
+ * Runs a synchronous action while the lock keeps other programs from changing these files. A link and its target are both locked, because other programs may
+ * use either name.
+ */
+async function withFileLocks<T>(files: readonly string[], deadline: number, action: () => T): Promise<T> {
+  const locks = [...new Set(files)].sort().map((file) => `${file}.lock`);
+  for (;;) {
+    const taken: string[] = [];
+    try {
+      for (const lock of locks) {
+        fs.closeSync(fs.openSync(lock, "wx", 0o600));
+        taken.push(lock);
+      }
+      return action();
+    } catch (error) {
+      const { code, path: lock } = error as NodeJS.ErrnoException;
+      if (code !== "EEXIST") throw error;
+      if (performance.now() > deadline) throw new KubeconfigError(`${files[0]} is being changed by another program; if there is none, delete ${lock}`);
+    } finally {
+      // another program that waited for the lock may have removed the folder
+      for (const lock of taken) fs.rmSync(lock, { force: true });
+    }
+    await sleep(LOCK_PAUSE_MS);
+  }
+}

@@ -1,0 +1,88 @@
+import { existsSync, readFileSync } from "node:fs";
+import path from "node:path";
+import type { ContextChange } from "./edit.js";
+import { KubeconfigError } from "./error.js";
+import { modifyKubeconfig } from "./file.js";
+import type { IsClusterGone } from "./entries.js";
+import { type UserCertificate, type AdminConnection, renderKubeconfig, NAME, type KubeconfigOwner } from "./render.js";
+
+export type { ContextChange } from "./edit.js";
+export { kubeconfigDestinations, kubeconfigFileGetter, lazyKubeconfigFile } from "../../cluster/identity/kubeconfig-file.js";
+export { type AdminConnection, renderKubeconfig, renderUserKubeconfig } from "./render.js";
+
+/** The addresses of clusters in memory that run in this process. */
+const runningServers = new Set<string>();
+
+/** Whether a cluster no longer exists: its state folder was deleted, or, for a cluster in memory, it no longer runs. */
+const isClusterGone: IsClusterGone = ({ state, pid }, server) => {
+  if (state !== undefined) return !existsSync(path.join(state, "store.db"));
+  return pid === process.pid ? !runningServers.has(server) : !isProcessRunning(pid);
+};
+
+function isProcessRunning(pid: number | undefined): boolean {
+  try {
+    return Boolean(pid) && process.kill(pid as number, 0);
+  } catch (error) {
+    // the process exists, but belongs to another user
+    return (error as NodeJS.ErrnoException).code === "EPERM";
+  }
+}
+
+/** Adds a cluster to a kubeconfig that may have other entries. Throws KubeconfigError, or the system's errors. */
+export async function writeKubeconfig(file: string, connection: AdminConnection, state: string | undefined): Promise<ContextChange> {
+  const owner: KubeconfigOwner = state === undefined ? { pid: process.pid } : { state };
+  const alone = renderKubeconfig(connection, owner);
+  const server = /^ {4}server: .*$/m;
+  let placed: ContextChange = { context: NAME };
+  if (state === undefined) runningServers.add(connection.server);
+  await modifyKubeconfig(file, async (text) => {
+    placed = { context: NAME };
+    // if the file is empty, was lost in a power cut, or has only this cluster at another port, the YAML library need not be loaded
+    if (/^[\s\0]*$/.test(text) || text.replace(server, server.exec(alone)?.[0] ?? "") === alone) return alone;
+    const { putCluster } = await import("./edit.js");
+    const { text: changed, ...where } = withFileInError(file, () => putCluster(text, connection, owner, isClusterGone));
+    placed = where;
+    return changed;
+  });
+  return placed;
+}
+
+/**
+ * Adds a user to the kubeconfig that has their cluster: the first file with a current context. Returns the name of the new context. Throws KubeconfigError, or
+ * the system's errors.
+ */
+export async function addUser(files: readonly string[], user: UserCertificate, namespace?: string): Promise<string> {
+  const { hasCurrent, putUser } = await import("./user.js");
+  const file = files.find((one) => existsSync(one) && hasCurrent(readFileSync(one, "utf8"))) ?? files[0];
+  let context = "";
+  await modifyKubeconfig(file, (text) => {
+    const { text: changed, ...where } = withFileInError(file, () => putUser(text, user, namespace));
+    context = where.context;
+    return changed;
+  });
+  return context;
+}
+
+/** To be called when a cluster has stopped. */
+export const forgetKubeconfig = (server: string): void => void runningServers.delete(server);
+
+/** Removes mockube clusters from a kubeconfig: that of a state folder, or all. */
+export async function cleanKubeconfig(file: string, state?: string) {
+  const { removeClusters } = await import("./edit.js");
+  let removed: Omit<ReturnType<typeof removeClusters>, "text"> = { contexts: [] };
+  await modifyKubeconfig(file, (text) => {
+    const { text: changed, ...rest } = withFileInError(file, () => removeClusters(text, state));
+    removed = rest;
+    return changed;
+  });
+  return removed;
+}
+
+function withFileInError<T>(file: string, action: () => T): T {
+  try {
+    return action();
+  } catch (error) {
+    if (!(error instanceof KubeconfigError)) throw error;
+    throw new KubeconfigError(`${file} is left as it is, for it cannot be read as a kubeconfig: ${error.message}. Correct it, or choose another file`);
+  }
+}

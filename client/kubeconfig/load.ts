@@ -1,0 +1,71 @@
+/** Reads kubeconfig files. Source: client-go tools/clientcmd/loader.go ClientConfigLoadingRules.Load. */
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { decodeText } from "../../api/kinds/text.js";
+import { yamlToJson } from "../../server/codec/yaml.js";
+import { KubeconfigError } from "./error.js";
+import { type KubeconfigCluster, type Kubeconfig, type KubeconfigContext, decodeKubeconfig, type KubeconfigUser } from "./fields.js";
+
+/** Several kubeconfigs, merged into one. */
+export interface MergedKubeconfig {
+  readonly clusters: ReadonlyMap<string, KubeconfigCluster>;
+  readonly users: ReadonlyMap<string, KubeconfigUser>;
+  readonly contexts: ReadonlyMap<string, KubeconfigContext>;
+  readonly current: string;
+}
+
+/**
+ * Merges several files. The first entry with a name wins, and the first current context. Missing files are ignored if there are several. Errors:
+ * KubeconfigError, and the system's if there is no file at all.
+ */
+export async function loadKubeconfigs(files: readonly string[]): Promise<MergedKubeconfig> {
+  const read = await Promise.allSettled(files.map(loadKubeconfig));
+  const failed = read.flatMap((one) => (one.status === "rejected" ? [one.reason as NodeJS.ErrnoException] : []));
+  const broken = failed.filter(({ code }) => code !== "ENOENT");
+  if (broken.length > 0) throw broken.length === 1 ? broken[0] : new KubeconfigError(`[${broken.map(({ message }) => message).join(", ")}]`);
+  if (failed.length === files.length) throw failed[0] ?? new KubeconfigError("no kubeconfig is named");
+  return merge(read.flatMap((one) => (one.status === "fulfilled" ? [one.value] : [])));
+}
+
+function merge(configs: readonly Kubeconfig[]): MergedKubeconfig {
+  // reversed, because later entries of a map replace earlier ones
+  const last = [...configs].reverse();
+  return {
+    clusters: new Map(last.flatMap(({ clusters }) => clusters.map(({ name, cluster }) => [name, cluster]))),
+    users: new Map(last.flatMap(({ users }) => users.map(({ name, user }) => [name, user]))),
+    contexts: new Map(last.flatMap(({ contexts }) => contexts.map(({ name, context }) => [name, context]))),
+    current: configs.map((config) => config["current-context"]).find(Boolean) ?? "",
+  };
+}
+
+async function loadKubeconfig(file: string): Promise<Kubeconfig> {
+  const text = decodeText(await readFile(file));
+  try {
+    return resolveLocalPaths(decodeKubeconfig((await yamlToJson(text)).value), path.dirname(path.resolve(file)));
+  } catch (error) {
+    throw new KubeconfigError(`error loading config file "${file}": ${(error as Error).message}`);
+  }
+}
+
+/** Resolves relative paths from the folder of the kubeconfig. Source: ResolveLocalPaths, GetAuthInfoFileReferences. */
+function resolveLocalPaths(config: Kubeconfig, folder: string): Kubeconfig {
+  const from = (file: string): string => file && path.resolve(folder, file);
+  return {
+    ...config,
+    clusters: config.clusters.map(({ name, cluster }) => ({
+      name,
+      cluster: { ...cluster, "certificate-authority": from(cluster["certificate-authority"]) },
+    })),
+    users: config.users.map(({ name, user }) => ({
+      name,
+      user: {
+        ...user,
+        "client-certificate": from(user["client-certificate"]),
+        "client-key": from(user["client-key"]),
+        tokenFile: from(user.tokenFile),
+        // a bare command name is searched in PATH
+        exec: user.exec && { ...user.exec, command: user.exec.command.includes(path.sep) ? from(user.exec.command) : user.exec.command },
+      },
+    })),
+  };
+}

@@ -1,0 +1,102 @@
+/** How a kubeconfig says to reach an API server. Source: client-go tools/clientcmd client_config.go ClientConfig, rest/transport.go TransportConfig. */
+import { readFile } from "node:fs/promises";
+import { type ExecPlugin, execPlugin } from "./exec-credential.js";
+import { type KubeconfigSelection, selectContext } from "./select-context.js";
+import { KubeconfigError } from "./error.js";
+import type { KubeconfigCluster, KubeconfigUser } from "./fields.js";
+import { loadKubeconfigs } from "./load.js";
+
+/** How to reach an API server, and as which user. `client/remote/transport.ts` connects with it. */
+export interface ServerAccess {
+  /** `https://host:port`, with the path that all requests begin with, if there is one. */
+  readonly url: string;
+  readonly ca?: string | Buffer;
+  readonly insecure?: boolean;
+  readonly token?: string;
+  /** The file is read again for later requests; `token` is used when it cannot be read. */
+  readonly tokenFile?: string;
+  readonly login?: { readonly username: string; readonly password: string };
+  readonly cert?: string | Buffer;
+  readonly key?: string | Buffer;
+  /** These files are read again for later requests; `cert` and `key` are used until they hold a valid pair. */
+  readonly certificateFiles?: { readonly cert: string; readonly key: string };
+  /** A command that prints the user's credentials. */
+  readonly plugin?: ExecPlugin;
+  /** The user that requests impersonate. */
+  readonly as?: ImpersonationConfig;
+  /** The name in the server's certificate, if it is not the host of the URL. */
+  readonly servername?: string;
+  /** The proxy; false: none. Absent: the proxy of the environment. */
+  readonly proxy?: string | false;
+  /** The namespace of the context. */
+  readonly namespace?: string;
+}
+
+export interface ImpersonationConfig {
+  readonly user: string;
+  readonly uid: string;
+  readonly groups: readonly string[];
+  readonly extra: Readonly<Record<string, readonly string[]>>;
+}
+
+/**
+ * Reads a context, the current one by default, from one kubeconfig or from several, merged as client-go does. Sends no request and runs no command. Errors:
+ * KubeconfigError for what client-go refuses or mockube does not support, and those of the system.
+ */
+export async function readKubeconfig(files: string | readonly string[], chosen?: string): Promise<ServerAccess> {
+  return buildServerAccess(selectContext(await loadKubeconfigs([files].flat()), chosen));
+}
+
+async function buildServerAccess({ context, cluster, user }: KubeconfigSelection): Promise<ServerAccess> {
+  const url = parseServerUrl(cluster.server);
+  const access: ServerAccess = {
+    url,
+    as: user?.as ? { user: user.as, uid: user["as-uid"], groups: user["as-groups"], extra: user["as-user-extra"] } : undefined,
+    proxy: cluster["proxy-url"] || undefined,
+    namespace: context.namespace || undefined,
+  };
+  // credentials are not sent without TLS, where others could read them
+  if (url.startsWith("http:")) return access;
+  const ca = await dataOrFile(cluster["certificate-authority-data"], cluster["certificate-authority"]);
+  const insecure = cluster["insecure-skip-tls-verify"];
+  if (ca && insecure) throw new KubeconfigError("specifying a root certificates file with the insecure flag is not allowed");
+  const server = { ...access, ca, insecure, servername: cluster["tls-server-name"] || undefined };
+  return user ? { ...server, ...(await loadUserCredentials(user, cluster, ca)) } : server;
+}
+
+/** Source: client-go rest/url_utils.go DefaultServerURL. */
+function parseServerUrl(server: string): string {
+  const whole = /^[a-z][a-z0-9+.-]*:\/\//i.test(server) ? server : `http://${server}`;
+  const { protocol, host, pathname, username } = URL.canParse(whole) ? new URL(whole) : ({} as Partial<URL>);
+  if (!host || (whole !== server && pathname !== "/")) throw new KubeconfigError(`host must be a URL or a host:port pair: "${server}"`);
+  if (protocol !== "https:" && protocol !== "http:")
+    throw new KubeconfigError(`unsupported protocol scheme "${protocol?.slice(0, -1)}" of the server ${server}`);
+  if (username) throw new KubeconfigError("a user in the server's URL is not supported: write username and password in the kubeconfig's user");
+  return `${protocol}//${host}${pathname}`.replace(/\/+$/, "");
+}
+
+const dataOrFile = async (data: Buffer, file: string): Promise<Buffer | undefined> => (data.length > 0 ? data : file ? readFile(file) : undefined);
+
+async function loadUserCredentials(user: KubeconfigUser, cluster: KubeconfigCluster, ca: Buffer | undefined): Promise<Partial<ServerAccess>> {
+  const { tokenFile, username, password, "auth-provider": provider } = user;
+  if (provider) throw new KubeconfigError(`no Auth Provider found for name "${provider.name}"`);
+  const token = user.token || (tokenFile && (await readFile(tokenFile, "utf8")).trim());
+  if (tokenFile && !token) throw new KubeconfigError(`read empty token from file "${tokenFile}"`);
+  const login = username || password ? { username, password } : undefined;
+  if (token && login) throw new KubeconfigError("username/password or bearer token may be set, but not both");
+  const cert = await dataOrFile(user["client-certificate-data"], user["client-certificate"]);
+  const key = cert && (await dataOrFile(user["client-key-data"], user["client-key"]));
+  const { "client-certificate": certFile, "client-key": keyFile } = user;
+  const certificateFiles = certFile && keyFile ? { cert: certFile, key: keyFile } : undefined;
+  const plugin = user.exec && execPlugin(user.exec, cluster, ca);
+  // the command is needed only if there are no other credentials
+  return {
+    token: token || undefined,
+    tokenFile: tokenFile || undefined,
+    login,
+    cert,
+    key,
+    certificateFiles,
+    plugin: token || login || cert ? undefined : plugin,
+  };
+}

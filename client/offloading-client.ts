@@ -1,0 +1,149 @@
+import { goJson } from "../api/machinery/go-json.js";
+import { isObject } from "../api/kinds/go-fmt.js";
+import { type Kind, storageKey } from "../api/kinds/kind.js";
+import type { KubeObject } from "../api/kinds/object.js";
+import { isConflict } from "../server/errors.js";
+import { decodeEntry } from "../server/pipeline/objects.js";
+import type { OffloadedWrite, PipelineReplicas, Services } from "../server/pipeline/types.js";
+import type { KeyValue } from "../storage/store.js";
+import type { ResourceClient, WriteOptions } from "./client.js";
+import { resourcePath } from "./paths.js";
+
+type WriteDocument = Readonly<Record<string, unknown>>;
+type OffloadedRequest = Pick<OffloadedWrite, "method" | "type" | "isWhole"> & {
+  readonly body: unknown;
+  readonly name?: string;
+  readonly subresource?: string;
+  readonly force?: boolean;
+};
+
+const MERGE = "application/merge-patch+json";
+const JSON_TYPE = "application/json";
+
+/** The user that writes, and the resource. */
+interface OffloadContext extends Pick<OffloadedWrite, "user" | "userAgent"> {
+  readonly services: Services;
+  readonly replicas: PipelineReplicas;
+  /** Looked up at each call, because kinds can change. */
+  kind(): Kind;
+}
+
+/**
+ * A client whose long writes are decided by another API server over the same store, like those of external clients. So a controller that makes pods from a
+ * template with ten thousand variables does not delay other requests. All other calls go to the wrapped client.
+ */
+export class OffloadingResourceClient implements ResourceClient {
+  readonly get: ResourceClient["get"];
+  readonly list: ResourceClient["list"];
+  readonly getScale: ResourceClient["getScale"];
+  readonly updateScale: ResourceClient["updateScale"];
+
+  constructor(
+    private readonly inner: ResourceClient,
+    private readonly writer: OffloadContext,
+  ) {
+    this.get = (...args) => inner.get(...args);
+    this.list = (...args) => inner.list(...args);
+    this.getScale = (...args) => inner.getScale(...args);
+    this.updateScale = (...args) => inner.updateScale(...args);
+  }
+
+  async create(namespace: string, object: KubeObject, options: WriteOptions = {}): Promise<KubeObject> {
+    if (options.dryRun || !this.writer.replicas.isLargeObject(object)) return this.inner.create(namespace, object, options);
+    const made = await this.write(namespace, { method: "POST", type: JSON_TYPE, body: object }, options);
+    return this.storedOrResponse(namespace, made);
+  }
+
+  update(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+    return this.put(namespace, object, "", options) ?? this.inner.update(namespace, object, options);
+  }
+
+  updateStatus(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+    return this.put(namespace, object, "status", options) ?? this.inner.updateStatus(namespace, object, options);
+  }
+
+  /** Writes only the difference from the current object, if the new object was made from that one. */
+  private put(namespace: string, object: KubeObject, subresource: string, options: WriteOptions = {}): Promise<KubeObject> | undefined {
+    const { name = "", resourceVersion } = object.metadata;
+    const entry = this.findLargeEntry(namespace, name, options);
+    if (!entry || resourceVersion !== String(entry.revision)) return undefined;
+    return this.change(namespace, name, entry, object, { ...options, subresource });
+  }
+
+  async modify(...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>): Promise<KubeObject> {
+    for (;;) {
+      const entry = this.findLargeEntry(namespace, name, options);
+      if (!entry) return this.inner.modify(namespace, name, change, options);
+      const current = decodeEntry(entry, this.writer.kind());
+      const next = change(current);
+      if (!next || next === current) return current;
+      try {
+        return await this.change(namespace, name, entry, next, options);
+      } catch (error) {
+        // the object has changed meanwhile
+        if (!isConflict(error) || this.entry(namespace, name)?.revision === entry.revision) throw error;
+      }
+    }
+  }
+
+  async patch(...[namespace, name, type, body, options = {}]: Parameters<ResourceClient["patch"]>): Promise<KubeObject> {
+    if (!this.findLargeEntry(namespace, name, options) && !this.writer.replicas.isLargeObject(body)) return this.inner.patch(namespace, name, type, body, options);
+    const { subresource, force } = options;
+    return this.storedOrResponse(namespace, await this.write(namespace, { method: "PATCH", name, subresource, type, body, force }, options));
+  }
+
+  async delete(...[namespace, name, options = {}]: Parameters<ResourceClient["delete"]>): Promise<void> {
+    if (!this.findLargeEntry(namespace, name, options)) return this.inner.delete(namespace, name, options);
+    const { gracePeriodSeconds, propagationPolicy, preconditions } = options;
+    const body = { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds, propagationPolicy, preconditions };
+    await this.write(namespace, { method: "DELETE", name, type: JSON_TYPE, body }, options);
+  }
+
+  async createSubresource(...[namespace, name, subresource, body, options = {}]: Parameters<ResourceClient["createSubresource"]>): Promise<KubeObject> {
+    if (!this.findLargeEntry(namespace, name, options)) return this.inner.createSubresource(namespace, name, subresource, body, options);
+    return this.write(namespace, { method: "POST", name, subresource, type: JSON_TYPE, body, isWhole: true }, options);
+  }
+
+  private entry(namespace: string, name: string): KeyValue | undefined {
+    return this.writer.services.store.get(storageKey(this.writer.kind(), namespace, name));
+  }
+
+  private findLargeEntry(namespace: string, name: string, { dryRun }: WriteOptions): KeyValue | undefined {
+    const entry = dryRun ? undefined : this.entry(namespace, name);
+    return entry && this.writer.replicas.isLarge(entry) ? entry : undefined;
+  }
+
+  /** The object as it is stored. If the write removed the last finalizer, the object is gone, and the answer of the write is returned. */
+  private storedOrResponse(namespace: string, answer: KubeObject): KubeObject {
+    const entry = this.entry(namespace, answer.metadata.name ?? "");
+    return entry ? decodeEntry(entry, this.writer.kind()) : answer;
+  }
+
+  private async change(namespace: string, name: string, entry: KeyValue, next: KubeObject, options: WriteOptions & { readonly subresource?: string }) {
+    const { metadata = {}, ...rest } = createMergePatch(decodeEntry(entry, this.writer.kind()), next) as { readonly metadata?: WriteDocument };
+    const body = { ...rest, metadata: { ...metadata, managedFields: undefined, resourceVersion: String(entry.revision) } };
+    return this.storedOrResponse(namespace, await this.write(namespace, { method: "PATCH", name, subresource: options.subresource, type: MERGE, body }, options));
+  }
+
+  private write(namespace: string, { name, subresource, force, ...asked }: OffloadedRequest, { fieldManager, annotate }: WriteOptions): Promise<KubeObject> {
+    const { replicas, user, userAgent } = this.writer;
+    const query = new URLSearchParams({ fieldManager: fieldManager ?? userAgent, fieldValidation: "Ignore", ...(force && { force: "true" }) });
+    const url = `${resourcePath(this.writer.kind(), namespace, name, subresource)}?${query}`;
+    return replicas.write({ ...asked, body: goJson(asked.body), url, user, userAgent, annotate });
+  }
+}
+
+/** A merge patch from the first object to the second. Parts that are the same value in memory are skipped. */
+function createMergePatch(before: WriteDocument, after: WriteDocument): WriteDocument {
+  const patch: Record<string, unknown> = {};
+  for (const name of new Set([...Object.keys(before), ...Object.keys(after)])) {
+    const [was, is] = [before[name], after[name]];
+    if (was === is) continue;
+    if (is === undefined || is === null) patch[name] = null;
+    else if (isObject(was) && isObject(is)) {
+      const inner = createMergePatch(was, is);
+      if (Object.keys(inner).length > 0) patch[name] = inner;
+    } else patch[name] = is;
+  }
+  return patch;
+}

@@ -1,0 +1,163 @@
+import { cloneJson } from "../api/machinery/exact.js";
+import { apiVersionOf, type Kind } from "../api/kinds/kind.js";
+import type { KubeObject } from "../api/kinds/object.js";
+import { type ApiError, badRequest, unknownResource } from "../server/errors.js";
+import { create } from "../server/pipeline/create.js";
+import { remove } from "../server/pipeline/delete.js";
+import { get } from "../server/pipeline/get.js";
+import { list } from "../server/pipeline/list.js";
+import { decodeEntry } from "../server/pipeline/objects.js";
+import { patch } from "../server/pipeline/patch.js";
+import { modify, put } from "../server/pipeline/put.js";
+import { read } from "../server/pipeline/read.js";
+import { getScale, writeScale } from "../server/pipeline/scale.js";
+import { parseSelection } from "../server/pipeline/selection.js";
+import type { RequestContext, Services, RequestTarget, UserInfo } from "../server/pipeline/types.js";
+import { OffloadingResourceClient } from "./offloading-client.js";
+import type { Client, ClientDeleteOptions, ClientListOptions, ResourceClient, ResourceRef, WriteOptions } from "./client.js";
+
+/** The API without HTTP: the same verbs with the same checks, for components in this process. */
+export function createClient(services: Services, user = "system:apiserver", fieldManager = "mockube", phase: StartPhase = {}): Client {
+  const caller: ClientContext = { services, user, fieldManager, phase };
+  return {
+    as: (nextUser, nextManager) => createClient(services, nextUser, nextManager, phase),
+    resource: <T extends KubeObject>(ref: ResourceRef) => createResourceClient(caller, ref) as unknown as ResourceClient<T>,
+  };
+}
+
+/** Whether the client makes objects that the server needs to start. */
+type StartPhase = Pick<RequestContext, "starting">;
+
+interface ClientContext {
+  readonly services: Services;
+  readonly user: string;
+  readonly fieldManager: string;
+  readonly phase: StartPhase;
+}
+
+function createResourceClient({ services, user, fieldManager, phase }: ClientContext, ref: ResourceRef): ResourceClient {
+  const resource = new PipelineResourceClient({ services, user, fieldManager, phase }, ref);
+  const { replicas } = services;
+  if (!replicas || phase.starting) return resource;
+  return new OffloadingResourceClient(resource, { services, replicas, user: userInfoFor(user), userAgent: fieldManager, kind: () => resource.kind });
+}
+
+const withTypeMeta = (kind: Kind, object: KubeObject): KubeObject => ({ ...object, kind: kind.kind, apiVersion: apiVersionOf(kind) });
+const ignoreWarning = (): void => {};
+
+/** A class, because a cluster makes hundreds of these when it starts. */
+class PipelineResourceClient implements ResourceClient {
+  constructor(
+    private readonly caller: ClientContext,
+    private readonly ref: ResourceRef,
+  ) {}
+
+  /** Looked up at the call, because kinds may be added and removed while a cluster runs. */
+  get kind(): Kind {
+    const { group, version, resource } = this.ref;
+    const kind = this.caller.services.kinds.find(group, version, resource);
+    if (!kind) throw unknownResource();
+    return kind;
+  }
+
+  private target(namespace: string, name = "", subresource = ""): RequestTarget {
+    return { kind: this.kind, namespace, name, subresource };
+  }
+
+  private context(options: WriteOptions = {}): RequestContext {
+    const { user, fieldManager, phase } = this.caller;
+    return {
+      user: userInfoFor(user),
+      userAgent: fieldManager,
+      fieldManager: options.fieldManager ?? fieldManager,
+      dryRun: options.dryRun === true,
+      fieldValidation: "Ignore",
+      trusted: true,
+      ...phase,
+      warn: ignoreWarning,
+      annotate: options.annotate,
+    };
+  }
+
+  async get(namespace: string, name: string): Promise<KubeObject> {
+    const { services } = this.caller;
+    const at = this.target(namespace, name);
+    return (await read(services, at.kind, (state) => get(state, at), namespace)).object;
+  }
+
+  async list(namespace: string, options: ClientListOptions = {}): ReturnType<ResourceClient["list"]> {
+    const { kind } = this;
+    const selection = parseSelection(kind, options.labelSelector ?? "", options.fieldSelector ?? "");
+    const page = await read(this.caller.services, kind, (state) => list(state, kind, namespace, undefined, selection), namespace);
+    return { items: page.entries.map((entry) => decodeEntry(entry, kind)), resourceVersion: page.resourceVersion };
+  }
+
+  async create(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+    const at = this.target(namespace, object.metadata.name);
+    return (await create(this.caller.services, this.context(options), at, withTypeMeta(at.kind, object))).object;
+  }
+
+  update(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+    return this.put(namespace, object, "", options);
+  }
+
+  updateStatus(namespace: string, object: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+    return this.put(namespace, object, "status", options);
+  }
+
+  private async put(namespace: string, object: KubeObject, subresource: string, options?: WriteOptions): Promise<KubeObject> {
+    const at = this.target(namespace, object.metadata.name, subresource);
+    return (await put(this.caller.services, this.context(options), at, withTypeMeta(at.kind, object))).object;
+  }
+
+  async modify(...[namespace, name, change, options]: Parameters<ResourceClient["modify"]>): Promise<KubeObject> {
+    return (await modify(this.caller.services, this.context(options), this.target(namespace, name, options?.subresource), change)).object;
+  }
+
+  async patch(...[namespace, name, type, body, options]: Parameters<ResourceClient["patch"]>): Promise<KubeObject> {
+    const { services, fieldManager } = this.caller;
+    const change = { type, body, force: options?.force, manager: options?.fieldManager ?? fieldManager };
+    return (await patch(services, this.context(options), this.target(namespace, name, options?.subresource), change)).object;
+  }
+
+  async delete(namespace: string, name: string, options: ClientDeleteOptions = {}): Promise<void> {
+    const { gracePeriodSeconds, propagationPolicy, preconditions } = options;
+    await remove(this.caller.services, this.context(options), this.target(namespace, name), { gracePeriodSeconds, propagationPolicy, preconditions });
+  }
+
+  async getScale(namespace: string, name: string): Promise<KubeObject> {
+    const at = requireScale(this.target(namespace, name, "scale"));
+    return (await read(this.caller.services, at.kind, (state) => getScale(state, at))).object;
+  }
+
+  async updateScale(namespace: string, scale: KubeObject, options?: WriteOptions): Promise<KubeObject> {
+    const at = requireScale(this.target(namespace, scale.metadata.name, "scale"));
+    return (await writeScale(this.caller.services, this.context(options), at, { applied: false, next: () => cloneJson(scale) })).object;
+  }
+
+  async createSubresource(...[namespace, name, subresource, body, options]: Parameters<ResourceClient["createSubresource"]>): Promise<KubeObject> {
+    const { services } = this.caller;
+    const at = this.target(namespace, name, subresource);
+    const connect = services.resources.get(`${at.kind.group}/${at.kind.resource}`)?.connect?.[subresource];
+    if (!connect) throw noSuchSubresource(at.kind, subresource);
+    return (await connect(body, at, this.context(options), services)).object;
+  }
+}
+
+function requireScale(target: RequestTarget): RequestTarget {
+  if (!target.kind.scale) throw unknownResource();
+  return target;
+}
+
+const noSuchSubresource = (kind: Kind, subresource: string): ApiError => badRequest(`${kind.resource} has no subresource ${subresource}`);
+
+export const userInfoFor = (name: string): UserInfo => ({ name, groups: defaultGroups(name) });
+
+/** The groups that the authenticators would give to this user. */
+function defaultGroups(user: string): string[] {
+  const account = /^system:serviceaccount:([^:]+):/.exec(user);
+  const node = user.startsWith("system:node:") ? ["system:nodes"] : [];
+  return account
+    ? ["system:serviceaccounts", `system:serviceaccounts:${account[1]}`, "system:authenticated"]
+    : [...node, "system:masters", "system:authenticated"];
+}

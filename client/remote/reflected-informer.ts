@@ -1,0 +1,109 @@
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { ResourceRef } from "../client.js";
+import { RemoteInformer } from "./informer.js";
+import type { InformerSelection } from "./informers.js";
+import { Reflector, type ReflectorOptions } from "./reflector.js";
+
+export interface InformerOptions extends Pick<ReflectorOptions, "server" | "send" | "pause" | "random"> {
+  readonly userAgent: string;
+  report(error: Error, ref: ResourceRef): void;
+}
+
+/** How long the objects of a namespace are kept after the last one beside them has gone, because the next one often follows. */
+const NAMESPACE_LINGER_MS = 300_000;
+
+const stripManagedFieldSets = (object: KubeObject): KubeObject => {
+  const managedFields = object.metadata.managedFields?.map(({ fieldsV1: _, ...entry }) => entry);
+  return managedFields ? { ...object, metadata: { ...object.metadata, managedFields } } : object;
+};
+const unchanged = (object: KubeObject): KubeObject => object;
+const namespaceOf = ({ metadata }: KubeObject): string => metadata.namespace ?? "";
+
+/** An informer with the lists and watches that fill it: one for all its objects, or one for each namespace that is needed. */
+export class ReflectedInformer {
+  readonly informer: RemoteInformer;
+  readonly #reflectors = new Map<string, Reflector>();
+  /** Informers with objects that are needed beside those of this one. */
+  readonly #companions: ReflectedInformer[] = [];
+  /** The namespaces that are about to be closed. Each pause has its own signal, because Node warns about more than ten listeners on one. */
+  readonly #leaving = new Map<string, AbortController>();
+  readonly #keep: (object: KubeObject) => KubeObject;
+
+  constructor(
+    private readonly options: InformerOptions,
+    private readonly selection: InformerSelection,
+    private readonly neighbour: ReflectedInformer | undefined,
+  ) {
+    this.informer = new RemoteInformer(selection.ref.resource);
+    this.#keep = selection.isLean ? stripManagedFieldSets : unchanged;
+    if (!neighbour) {
+      this.#open(selection.namespace ?? "");
+      return;
+    }
+    neighbour.#companions.push(this);
+    neighbour.informer.handle({ delete: (object) => this.#leave(namespaceOf(object)) });
+    void this.#accompany(neighbour.informer.list());
+  }
+
+  /** Resolves when all objects are there. */
+  get synced(): Promise<unknown> {
+    const own = () => Promise.all([...this.#reflectors.values()].map(({ synced }) => synced));
+    return this.neighbour ? this.neighbour.synced.then(own) : own();
+  }
+
+  /** The answer to a write, which often arrives before the watch tells of it. */
+  written(object: KubeObject): void {
+    const { namespace = "", name = "", resourceVersion } = object.metadata;
+    const reflector = this.#reflectors.get(this.neighbour || this.selection.namespace ? namespace : "");
+    // what the watch has told already may be newer: the object can be gone since
+    if (!reflector?.isBefore(resourceVersion)) return;
+    const isSelected = !(this.selection.fieldSelector || this.selection.labelSelector) || this.informer.get(namespace, name) !== undefined;
+    if (isSelected) this.informer.put(this.#keep(object));
+  }
+
+  reconnect(): void {
+    for (const reflector of this.#reflectors.values()) reflector.reconnect();
+  }
+
+  stop(): void {
+    for (const leaving of this.#leaving.values()) leaving.abort();
+    for (const reflector of this.#reflectors.values()) reflector.stop();
+    this.informer.stop();
+  }
+
+  #open(namespace: string): Reflector {
+    const { userAgent, report, ...options } = this.options;
+    const { ref, labelSelector, fieldSelector } = this.selection;
+    const reflector = new Reflector({
+      ...options,
+      request: { ref, namespace, labelSelector, fieldSelector, userAgent, keep: this.#keep },
+      informer: this.informer,
+      prepare: (objects) => Promise.all(this.#companions.map((companion) => companion.#accompany(objects))),
+      report: (error) => report(error, ref),
+    });
+    this.#reflectors.set(namespace, reflector);
+    return reflector;
+  }
+
+  /** Opens the namespaces of these objects, and resolves when theirs are there. If the server refuses them, the objects are shown without. */
+  async #accompany(objects: readonly KubeObject[]): Promise<void> {
+    const { counts = () => true } = this.selection.beside ?? {};
+    const namespaces = new Set(objects.filter(counts).map(namespaceOf));
+    await Promise.all([...namespaces].map((namespace) => (this.#reflectors.get(namespace) ?? this.#open(namespace)).synced.catch(() => {})));
+  }
+
+  /** Closes a namespace some time after the last object has gone for which it is open. */
+  async #leave(namespace: string): Promise<void> {
+    const { counts = () => true } = this.selection.beside ?? {};
+    const isNeeded = (): boolean => this.neighbour?.informer.list(namespace).some(counts) === true;
+    if (!this.#reflectors.has(namespace) || this.#leaving.has(namespace) || isNeeded()) return;
+    const leaving = new AbortController();
+    this.#leaving.set(namespace, leaving);
+    await this.options.pause(NAMESPACE_LINGER_MS, leaving.signal);
+    this.#leaving.delete(namespace);
+    if (leaving.signal.aborted || isNeeded()) return;
+    this.#reflectors.get(namespace)?.stop();
+    this.#reflectors.delete(namespace);
+    this.informer.replace(namespace, [], "", true);
+  }
+}

@@ -1,0 +1,219 @@
+/**
+ * Connects to the API server that a kubeconfig names. All code that connects with a kubeconfig does it here, so that no field of the kubeconfig is forgotten.
+ * Sources: client-go transport (transport.go, cache.go, round_trippers.go, token_source.go), Go's net/http Transport.
+ */
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { once } from "node:events";
+import { readFile } from "node:fs/promises";
+import { Agent, type ClientRequestArgs, type IncomingMessage, request } from "node:http";
+import { connect as connectPlainly, isIP, type Socket } from "node:net";
+import { checkServerIdentity, connect as connectSafely, createSecureContext, type SecureContext } from "node:tls";
+import { connectThrough, type FindProxy, type ProxyEndpoint, isForwarded, proxyFromEnvironment, proxyHeaders, type Target } from "../../server/egress/proxy.js";
+import { escapedKey } from "../../server/proxy/headers.js";
+import type { ServerAccess, ImpersonationConfig } from "../kubeconfig/server-access.js";
+import type { ExecCredential } from "../kubeconfig/exec-credential.js";
+
+type RemoteHeaders = Readonly<Record<string, string | readonly string[]>>;
+
+interface TransportRequestOptions {
+  readonly headers?: RemoteHeaders;
+  readonly body?: string;
+  /** The timeout in milliseconds for the start of the response, including the time to connect, and for each pause in it. */
+  readonly timeoutMs?: number;
+  /** Aborts the request, and its response. */
+  readonly signal?: AbortSignal;
+}
+
+export interface RestTransport {
+  readonly url: string;
+  /** Resolves when an answer begins, with any status. Rejects if there is none: with a CredentialError if no request was sent. */
+  request(method: string, path: string, asking?: TransportRequestOptions): Promise<IncomingMessage>;
+  /** For callers that write HTTP themselves: opens a connection, and returns the headers with the user's credentials. */
+  connect(): Promise<Socket>;
+  headers(): Promise<RemoteHeaders>;
+  close(): void;
+}
+
+const DIAL_TIMEOUT_MS = 30_000;
+/** TCP keep-alive finds a connection whose peer has gone without closing it. */
+const KEEP_ALIVE_MS = 30_000;
+const TOKEN_FILE_MS = 60_000;
+const CERTIFICATE_FILES_MS = 1000;
+
+/** `findProxy`: finds the proxy if the access names none. */
+export function createTransport(access: ServerAccess, findProxy: FindProxy = proxyFromEnvironment(process.env)): RestTransport {
+  const { protocol, hostname, port, host, pathname } = new URL(access.url);
+  const target: Target = {
+    protocol: protocol as Target["protocol"],
+    host: hostname.replace(/^\[|\]$/g, ""),
+    port: Number(port) || (protocol === "https:" ? 443 : 80),
+  };
+  const proxy = access.proxy ? new URL(access.proxy) : access.proxy === false ? undefined : findProxy(target);
+  const contexts = cachingSecureContext(access);
+  const tokenNow = cachingTokenSource(access);
+  const certificateNow = cachingCertificateLoader(access);
+  const credentials = (): Promise<ExecCredential | undefined> => access.plugin?.issued() ?? certificateNow();
+
+  const open = async ({ host: to, port: at, isSecure }: ProxyEndpoint, issued: ExecCredential | undefined, over?: Socket): Promise<Socket> => {
+    const name = access.servername ?? to;
+    const socket = isSecure
+      ? connectSafely({
+          ...(over ? { socket: over } : { host: to, port: at }),
+          secureContext: contexts(issued),
+          rejectUnauthorized: !access.insecure,
+          servername: isIP(name) ? "" : name,
+          checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
+          ALPNProtocols: ["http/1.1"],
+        })
+      : connectPlainly({ host: to, port: at });
+    const late = Object.assign(new Error(`${to}:${at} does not answer`), { code: "ETIMEDOUT" });
+    const limit = setTimeout(() => socket.destroy(late), DIAL_TIMEOUT_MS);
+    try {
+      await once(socket, isSecure ? "secureConnect" : "connect");
+      return socket.setKeepAlive(true, KEEP_ALIVE_MS);
+    } finally {
+      clearTimeout(limit);
+    }
+  };
+  /** `isTunnel`: opens a tunnel even if the proxy could forward unencrypted requests itself. */
+  const connect = async (issued: ExecCredential | undefined, isTunnel = false): Promise<Socket> => {
+    const hop = { host: target.host, port: target.port, isSecure: protocol === "https:" };
+    if (!proxy) return open(hop, issued);
+    const through = (await connectThrough(proxy, isTunnel ? { ...target, protocol: "https:" } : target, (first) => open(first, issued))) as Socket;
+    return hop.isSecure ? open(hop, issued, through) : through;
+  };
+  const headersFor = async (issued: ExecCredential | undefined): Promise<RemoteHeaders> => {
+    const token = (await tokenNow()) ?? issued?.token;
+    const { username, password } = access.login ?? {};
+    return {
+      ...(token && { authorization: `Bearer ${token}` }),
+      ...(access.login && { authorization: `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}` }),
+      ...(access.as && impersonationHeaders(access.as)),
+    };
+  };
+
+  const agent = new CertificateAgent((issued) => connect(issued));
+  const isWhole = isForwarded(proxy, target);
+  const prefix = (isWhole ? `${protocol}//${host}` : "") + pathname.replace(/\/$/, "");
+  const send = (options: AgentRequestOptions, body: string | undefined, signal: AbortSignal | undefined): Promise<IncomingMessage> =>
+    new Promise((resolve, reject) => {
+      signal?.throwIfAborted();
+      const sent = request(options, resolve);
+      const fail = (error: Error): void => {
+        // a request that is still connecting emits its error only when the attempt ends
+        reject(error);
+        sent.destroy(error);
+      };
+      const abort = (): void => fail(signal?.reason);
+      const timeOut = (): void => {
+        // what has silenced this connection has probably silenced the idle ones too. Source: cmd/kubelet/app/server.go, OnHeartbeatFailure
+        agent.closeIdle();
+        fail(new Error(`${access.url} does not answer`));
+      };
+      // Node's own timeout starts only once the request has a socket
+      const timer = options.timeout ? setTimeout(timeOut, options.timeout) : undefined;
+      signal?.addEventListener("abort", abort);
+      sent.on("timeout", timeOut).on("error", reject);
+      sent.on("response", () => clearTimeout(timer));
+      sent.on("close", () => {
+        clearTimeout(timer);
+        signal?.removeEventListener("abort", abort);
+      });
+      sent.end(body);
+    });
+  return {
+    url: access.url,
+    async request(method, path, { headers, body, timeoutMs, signal } = {}) {
+      const issued = await credentials();
+      // Node sends the body of a DELETE without its length, and the server takes it for the next request
+      const length = body === undefined ? undefined : { "content-length": String(Buffer.byteLength(body)) };
+      const all = { host, ...length, ...headers, ...(await headersFor(issued)), ...(isWhole && proxy && proxyHeaders(proxy)) };
+      const options: AgentRequestOptions = { agent, issued, method, path: prefix + path, headers: all as ClientRequestArgs["headers"], timeout: timeoutMs };
+      const response = await send(options, body, signal);
+      // the next request gets new credentials, and reports any error itself
+      if (response.statusCode === 401 && issued) await access.plugin?.refused(issued).catch(() => {});
+      return response;
+    },
+    connect: async () => connect(await credentials(), true),
+    headers: async () => headersFor(await access.plugin?.issued()),
+    close: () => agent.destroy(),
+  };
+}
+
+interface AgentRequestOptions extends ClientRequestArgs {
+  readonly issued?: ExecCredential;
+}
+
+/** Keeps connections open between requests, separately for each client certificate. */
+class CertificateAgent extends Agent {
+  constructor(private readonly open: (issued: ExecCredential | undefined) => Promise<Socket>) {
+    super({ keepAlive: true });
+  }
+
+  closeIdle(): void {
+    for (const socket of Object.values(this.freeSockets).flat()) socket?.destroy();
+  }
+
+  override getName(options?: AgentRequestOptions): string {
+    return options?.issued?.cert ?? "";
+  }
+
+  override createConnection(options: AgentRequestOptions, done: (error: Error | null, socket: Socket) => void = () => {}): undefined {
+    this.open(options.issued).then(
+      (socket) => done(null, socket),
+      (error: Error) => done(error, undefined as unknown as Socket),
+    );
+  }
+}
+
+/** The TLS settings of an access, made once for each certificate. */
+function cachingSecureContext({ ca, cert, key }: ServerAccess): (issued: ExecCredential | undefined) => SecureContext {
+  let last: { readonly cert: ExecCredential["cert"]; readonly context: SecureContext } | undefined;
+  return (issued) => {
+    if (last && last.cert === issued?.cert) return last.context;
+    if (ca && !ca.includes("-----BEGIN CERTIFICATE-----")) throw new Error("unable to load root certificates: unable to parse bytes as PEM block");
+    // like Go, this trusts the given certificates even if they are not certificate authorities
+    const context = createSecureContext({ ca, cert: issued?.cert ?? cert, key: issued?.key ?? key, allowPartialTrustChain: true });
+    last = { cert: issued?.cert, context };
+    return context;
+  };
+}
+
+/** Reads the token again when its file may have changed. If the file cannot be read, the last token is used. */
+function cachingTokenSource({ token, tokenFile }: ServerAccess): () => Promise<string | undefined> {
+  let known = token;
+  let until = 0;
+  return async () => {
+    if (!tokenFile || performance.now() < until) return known;
+    known = (await readFile(tokenFile, "utf8").catch(() => "")).trim() || known;
+    until = performance.now() + TOKEN_FILE_MS;
+    return known;
+  };
+}
+
+/**
+ * Reads the client certificate again when its files may have changed. A rotation writes two files, so the last pair stays in use while they are missing or do
+ * not match. Source: transport.go cachingCertificateLoader.
+ */
+function cachingCertificateLoader({ certificateFiles: files }: ServerAccess): () => Promise<ExecCredential | undefined> {
+  let known: Promise<ExecCredential | undefined> = Promise.resolve(undefined);
+  let until = 0;
+  const read = async (paths: NonNullable<typeof files>): Promise<ExecCredential> => {
+    const [cert, key] = await Promise.all([readFile(paths.cert, "utf8"), readFile(paths.key, "utf8")]);
+    if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))) throw new Error("private key does not match public key");
+    return { cert, key };
+  };
+  return () => {
+    if (!files || performance.now() < until) return known;
+    until = performance.now() + CERTIFICATE_FILES_MS;
+    known = known.then((last) => read(files).catch(() => last));
+    return known;
+  };
+}
+
+const impersonationHeaders = ({ user, uid, groups, extra }: ImpersonationConfig): RemoteHeaders => ({
+  "impersonate-user": user,
+  ...(uid && { "impersonate-uid": uid }),
+  ...(groups.length > 0 && { "impersonate-group": groups }),
+  ...Object.fromEntries(Object.entries(extra).map(([key, values]) => [`impersonate-extra-${escapedKey(key)}`, values])),
+});

@@ -1,0 +1,41 @@
+/** The metrics of work queues, with upstream's names. Source: component-base metrics/prometheus/workqueue. */
+import { type MetricFamily, Histogram, formatMetrics } from "../../api/kinds/prometheus.js";
+
+/** ExponentialBuckets(10e-9, 10, 10). */
+const BUCKETS = [1e-8, 1e-7, 1e-6, 1e-5, 1e-4, 1e-3, 0.01, 0.1, 1, 10];
+
+/** The counts of all queues with one name. */
+interface QueueMetrics {
+  adds: number;
+  retries: number;
+  depth: number;
+  /** How many seconds keys have waited, and how long work on them has taken. */
+  readonly waits: Histogram;
+  readonly work: Histogram;
+}
+
+export class WorkQueueMetrics {
+  private readonly queues = new Map<string, QueueMetrics>();
+
+  of(name: string): QueueMetrics {
+    const known = this.queues.get(name) ?? { adds: 0, retries: 0, depth: 0, waits: new Histogram(BUCKETS), work: new Histogram(BUCKETS) };
+    this.queues.set(name, known);
+    return known;
+  }
+
+  text(): string {
+    const family = (name: string, type: MetricFamily["type"], help: string, of: (count: QueueMetrics) => number | Histogram): MetricFamily => ({
+      name: `workqueue_${name}`,
+      type,
+      help: `[ALPHA] ${help}`,
+      samples: [...this.queues].map(([queue, count]) => ({ labels: { name: queue }, value: of(count) })),
+    });
+    return formatMetrics([
+      family("adds_total", "counter", "Total number of adds handled by workqueue", ({ adds }) => adds),
+      family("retries_total", "counter", "Total number of retries handled by workqueue", ({ retries }) => retries),
+      family("depth", "gauge", "Current depth of workqueue", ({ depth }) => depth),
+      family("queue_duration_seconds", "histogram", "How long in seconds an item stays in workqueue before being requested.", ({ waits }) => waits),
+      family("work_duration_seconds", "histogram", "How long in seconds processing an item from workqueue takes.", ({ work }) => work),
+    ]);
+  }
+}

@@ -1,0 +1,176 @@
+import type { Informer } from "../client.js";
+import { type KubeObject, splitKey } from "../api.js";
+import { exponentialBackoff } from "./backoff.js";
+import { WorkQueueMetrics } from "./metrics.js";
+import type { ControllerContext, WorkQueue, QueueOptions, RecurringTimerKind, RunningController, Timer } from "../component/types.js";
+import { PendingKeys } from "./pending-keys.js";
+
+/** From this number of pods on, a key waits: about ten times as long as its reconcile takes. */
+const LARGE_WORKLOAD_PODS = 500;
+const DELAY_MS_PER_POD = 0.03;
+
+/** Whether more work may begin in this turn, after `begun` pieces. A few always may, so that no controller waits for the others. */
+export const canStartWork = (ctx: Pick<ControllerContext, "isBehind">, begun: number): boolean => begun < 2 || !ctx.isBehind?.();
+
+/** `sizeOf` for a queue whose keys name objects that tell their size. */
+export const sizeBy =
+  <T extends KubeObject>(informer: Informer<T>, size: (object: T) => number | undefined) =>
+  (key: string): number => {
+    const { namespace, name } = splitKey(key);
+    const object = informer.get(namespace, name);
+    return (object && size(object)) ?? 0;
+  };
+
+/**
+ * The work queue of one controller, first come, first served. A key waits at most once and runs at most once at a time. Work starts after the current turn, so
+ * that all changes of one turn cause one reconcile.
+ */
+export function createWorkQueue(
+  ctx: Pick<ControllerContext, "clock" | "log" | "activity"> & Partial<Pick<ControllerContext, "queues" | "longestRetryMs" | "isBehind" | "isOldWork">>,
+  options: QueueOptions,
+): WorkQueue {
+  const workers = options.workers ?? 1;
+  const backoff = exponentialBackoff(undefined, ctx.longestRetryMs);
+  const { batchDelayMs: patienceMs } = options;
+  const count = (ctx.queues ?? new WorkQueueMetrics()).of(options.name);
+  /**
+   * Keys that need work, and since when: they wait, or were added again while they run. Each holds one count of `ctx.activity`; those of a patient queue share
+   * one.
+   */
+  const dirty = new Map<string, number>();
+  const running = new Set<string>();
+  const waiting = new PendingKeys();
+  /** The waiting keys of a patient queue that do not wait for a quiet moment. */
+  const urgent = new Set<string>();
+  const delayed = new Map<string, { due: number; timer: Timer; repeats?: RecurringTimerKind }>();
+  /** What starts the next work: the end of this turn, a quiet moment, or both. */
+  const scheduled = { soon: false, quiet: false };
+  let stopped = false;
+
+  const schedule = (): void => {
+    if (stopped || waiting.isEmpty || running.size >= workers) return;
+    const when = patienceMs !== undefined && urgent.size === 0 ? "quiet" : "soon";
+    if (scheduled[when]) return;
+    scheduled[when] = true;
+    if (patienceMs !== undefined) ctx.activity.begin();
+    const go = (): void => {
+      scheduled[when] = false;
+      pump();
+      if (patienceMs !== undefined) ctx.activity.end();
+    };
+    if (when === "soon") setImmediate(go);
+    else ctx.activity.defer(go, patienceMs as number);
+  };
+
+  const pump = (): void => {
+    if (stopped) return;
+    waiting.take((taken) => running.size < workers && canStartWork(ctx, taken), work);
+    schedule();
+  };
+
+  const line = (key: string): void => {
+    waiting.add(key);
+    if (options.canDelay?.(key) === false) urgent.add(key);
+  };
+
+  const enqueue = (key: string): void => {
+    const size = options.sizeOf?.(key) ?? 0;
+    if (size < LARGE_WORKLOAD_PODS) {
+      line(key);
+      return;
+    }
+    // deferred work must hold a count of its own
+    if (patienceMs !== undefined) ctx.activity.begin();
+    ctx.activity.defer(() => {
+      if (!stopped) line(key);
+      schedule();
+      if (patienceMs !== undefined) ctx.activity.end();
+    }, size * DELAY_MS_PER_POD);
+  };
+
+  const work = async (key: string): Promise<void> => {
+    const began = performance.now();
+    count.waits.observe((began - (dirty.get(key) ?? began)) / 1000);
+    count.depth--;
+    dirty.delete(key);
+    urgent.delete(key);
+    running.add(key);
+    if (patienceMs !== undefined) ctx.activity.begin();
+    try {
+      const next = await options.reconcile(key);
+      backoff.forget(key);
+      if (next) addAfter(key, next.requeueAfterMs, next.periodic);
+    } catch (error) {
+      if (!stopped) {
+        const delay = backoff.next(key);
+        ctx.log.debug({ queue: options.name, key, delay, error: error instanceof Error ? error.message : String(error) }, "reconcile failed, will retry");
+        addAfter(key, delay);
+      }
+    }
+    running.delete(key);
+    count.work.observe((performance.now() - began) / 1000);
+    if (dirty.has(key) && !stopped) enqueue(key);
+    schedule();
+    ctx.activity.end();
+  };
+
+  const add = (key: string): void => {
+    if (stopped) return;
+    const isOld = ctx.isOldWork?.() === true;
+    if (!dirty.has(key)) {
+      dirty.set(key, performance.now());
+      count.adds++;
+      count.depth++;
+      if (patienceMs === undefined) ctx.activity.begin();
+    } else if (isOld || !waiting.removeLowPriority(key)) return;
+    // A running key waits again when it is done.
+    if (running.has(key)) return;
+    if (isOld) waiting.addLowPriority(key);
+    else enqueue(key);
+    schedule();
+  };
+
+  const addAfter = (key: string, ms: number, periodic?: RecurringTimerKind): void => {
+    if (stopped) return;
+    count.retries++;
+    if (ms <= 0) {
+      add(key);
+      return;
+    }
+    const earlier = delayed.get(key);
+    // no caller waited for the periodic timer, but one may wait for the scheduled one
+    const isWanted = earlier?.repeats === "periodic" && periodic === "scheduled";
+    const due = Math.min(ctx.clock.now() + ms, isWanted ? earlier.due : Number.POSITIVE_INFINITY);
+    if (earlier && earlier.due <= due && !isWanted) return;
+    if (earlier) ctx.clock.clearTimeout(earlier.timer);
+    const again = (): void => {
+      delayed.delete(key);
+      add(key);
+    };
+    const timer = ctx.clock.setTimeout(again, due - ctx.clock.now(), periodic);
+    delayed.set(key, { due, timer, repeats: periodic });
+  };
+
+  return {
+    add,
+    addAfter,
+    stop() {
+      if (stopped) return;
+      stopped = true;
+      for (const { timer } of delayed.values()) ctx.clock.clearTimeout(timer);
+      delayed.clear();
+      // Running work ends its own count.
+      if (patienceMs === undefined) for (const _ of dirty) ctx.activity.end();
+      count.depth -= dirty.size;
+      dirty.clear();
+      waiting.clear();
+    },
+  };
+}
+
+/** A started controller with the functions that end its parts, in their order. */
+export const stoppable = (...stops: readonly (() => void)[]): RunningController => ({
+  stop() {
+    for (const stop of stops) stop();
+  },
+});

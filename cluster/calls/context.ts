@@ -1,0 +1,20 @@
+import type { Client, Informers } from "../../client/index.js";
+import type { Clock } from "../../client/component/types.js";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import type { StreamingRuntime } from "../../server/streams/pods.js";
+import type { ManualTime } from "../time/settle.js";
+import type { Why } from "./why.js";
+
+/** What the methods need from the cluster. */
+export interface CallContext {
+  readonly kinds: KindCatalogue;
+  readonly client: Client;
+  readonly informers: Informers;
+  readonly clock: Clock;
+  readonly time: ManualTime | undefined;
+  readonly why: Why;
+  /** Undefined if no kubelet runs. */
+  readonly pods: StreamingRuntime | undefined;
+  /** Resolves when no controller has work to do. */
+  idle(): Promise<void>;
+}

@@ -1,0 +1,26 @@
+import type { Client } from "../../client/index.js";
+import type { AuditBroadcaster } from "../../server/audit/index.js";
+import { ADMIN } from "../../server/auth/tokens.js";
+import type { RequestFaults } from "../../server/faults/requests.js";
+import { auditedClient } from "../faults/audited-client.js";
+import { faultInjectingClient } from "../faults/fault-injecting-client.js";
+import type { RequestRecordingOptions } from "../faults/request-recorder.js";
+
+const AGENT = "mockube";
+
+interface LibraryClientDeps {
+  /** The client that all parts of the cluster use. */
+  readonly client: Client;
+  /** The same client, without audit events and injected faults. */
+  readonly rawClient: Client;
+  readonly faults: RequestFaults;
+  /** Receives the requests of external clients. */
+  readonly externalAudit: AuditBroadcaster;
+}
+
+/** The client behind the calls of a test, such as `cluster.get`. */
+export function createLibraryClient({ calls = false }: RequestRecordingOptions, { client, rawClient, faults, externalAudit }: LibraryClientDeps): Client {
+  const { name } = ADMIN;
+  if (!calls) return client.as(name, AGENT);
+  return auditedClient(faultInjectingClient(rawClient.as(name, AGENT), faults, name, AGENT, false), externalAudit, name, AGENT);
+}

@@ -1,0 +1,159 @@
+import type { Client } from "../../client/index.js";
+import type { ControllerDecision, DecisionJournal, NamedObject } from "../../client/component/journal.js";
+import { inEnglish, type Phrase, say, formatPhraseValue } from "../../client/component/phrase.js";
+import { explain } from "../../controllers/why/explain.js";
+import { type DecisionChain, type PhraseTeller, paragraph, sentence, explainStoppedClock, subject } from "../../controllers/why/sentence.js";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { apiVersionOf } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { oneLine } from "../../api/kinds/text.js";
+import { isNotFound } from "../../server/errors.js";
+import { resolveTarget } from "./targets.js";
+import { NAMESPACE_RULES } from "./options.js";
+import { validateCallOptions, type OptionRule, text } from "../options/rules.js";
+
+/** One thing that is not done yet, or not as wanted. Times are RFC 3339. */
+export interface Reason {
+  /** The component that decided this, named as in its Events. */
+  readonly by: string;
+  readonly about: NamedObject;
+  readonly state: string;
+  readonly because: string;
+  readonly rule?: string;
+  readonly waitsFor: readonly NamedObject[];
+  readonly unblocks?: string;
+  /** Absent if the time is not known. */
+  readonly since?: string;
+  readonly next?: { readonly what: string; readonly at: string };
+  /** The reason as one sentence, with what would resolve it. */
+  readonly sentence: string;
+  /** The reasons of the objects that it waits for. */
+  readonly below: readonly Reason[];
+}
+
+/** The answer to what an object waits for. */
+export interface Explanation {
+  readonly apiVersion: "mockube.dev/v1";
+  readonly kind: "Explanation";
+  readonly object: NamedObject & { readonly apiVersion: string /** False for what is yet to be created. */; readonly exists: boolean };
+  readonly reasons: readonly Reason[];
+  /** The cluster's clock is manual, so nothing that takes time happens by itself. */
+  readonly timeStandsStill?: true;
+  /** The output of `mockube why`. */
+  readonly text: string;
+}
+
+export interface WhyOptions {
+  /** Default: `default`. */
+  readonly namespace?: string;
+  /** The language of the texts, such as `ko`. Default: English, as for languages without translations. Messages of the API stay as they are. */
+  readonly language?: string;
+}
+
+/** Says what an object waits for. `object` is named as in kubectl: `pod/web-0`, `sts/web`. Errors: ApiErrors. */
+export type Why = (object: string, options?: WhyOptions) => Promise<Explanation>;
+
+const OPTIONS: Readonly<Record<keyof WhyOptions, OptionRule>> = { ...NAMESPACE_RULES, language: { ...text, expected: "a language, such as ko" } };
+
+const time = (ms: number): string => new Date(ms).toISOString();
+
+function toReason(link: DecisionChain, now: number, tell: PhraseTeller): Reason {
+  const { by, about, state, because, rule, waitsFor = [], unblocks, since, next } = link;
+  return {
+    by,
+    about,
+    state: tell(state),
+    because: tell(because),
+    ...(rule === undefined ? {} : { rule: formatPhraseValue(rule, tell) }),
+    waitsFor,
+    ...(unblocks === undefined ? {} : { unblocks: tell(unblocks) }),
+    ...(since === undefined ? {} : { since: time(since) }),
+    ...(next ? { next: { what: tell(next.what), at: time(next.at) } } : {}),
+    sentence: oneLine(sentence(link, now, tell)),
+    below: link.below.map((one) => toReason(one, now, tell)),
+  };
+}
+
+/** Kinds whose controllers record everything that they hold back. For other kinds, only the garbage collector's reasons are known. */
+const EXPLAINED_KINDS: ReadonlySet<string> = new Set([
+  "CertificateSigningRequest",
+  "CronJob",
+  "DaemonSet",
+  "Deployment",
+  "HorizontalPodAutoscaler",
+  "Ingress",
+  "Job",
+  "Namespace",
+  "Node",
+  "PersistentVolume",
+  "PersistentVolumeClaim",
+  "Pod",
+  "PodDisruptionBudget",
+  "ReplicaSet",
+  "ReplicationController",
+  "Service",
+  "StatefulSet",
+]);
+
+/** Describes an object that waits for nothing, by its phase or its pods. */
+function describeIdleObject(about: NamedObject, { spec, status }: KubeObject): Phrase {
+  const { phase, conditions, readyReplicas } = status ?? {};
+  const ready = (conditions ?? []).some((c: { type: string; status: string }) => c.type === "Ready" && c.status === "True");
+  const name = subject(about);
+  if (phase) return say`${name} waits for nothing (${phase}${about.kind === "Pod" && ready ? ", Ready" : ""})`;
+  const pods = (count: number, of: number): Phrase => say`${name} waits for nothing (${count} of ${of} pods ready)`;
+  if (about.kind === "DaemonSet") return pods(status?.numberReady ?? 0, status?.desiredNumberScheduled ?? 0);
+  return spec?.replicas === undefined || !spec.template ? say`${name} waits for nothing` : pods(readyReplicas ?? 0, spec.replicas);
+}
+
+/** Translations are loaded when a client asks for them. */
+const loadTranslator = async (language: string | undefined): Promise<PhraseTeller> =>
+  language === "ko" ? (await import("../../controllers/why/korean.js")).inKorean : inEnglish;
+
+interface WhyDeps {
+  readonly kinds: KindCatalogue;
+  readonly client: Client;
+  readonly journal: DecisionJournal;
+  now(): number;
+  /** Time passes only when the user or a test moves the clock. */
+  readonly still?: boolean;
+  /** Tries the endpoints of a service, because only a connection shows whether their ports are open. */
+  refused?(service: NamedObject): Promise<readonly ControllerDecision[]>;
+}
+
+export function createWhy({ kinds, client, journal, now, still = false, refused }: WhyDeps): Why {
+  return async (named, options = {}) => {
+    validateCallOptions("why", options, OPTIONS, true);
+    const { namespace = "default", language } = options;
+    const tell = await loadTranslator(language);
+    const { kind, name, namespace: at } = resolveTarget(kinds, named, namespace);
+    const object: NamedObject = { kind: kind.kind, ...(at ? { namespace: at } : {}), name };
+    const known = explain(object, (one) => journal.about(one));
+    const isAsked = refused && known.length === 0 && kind.kind === "Service" && kind.group === "";
+    const links = isAsked ? (await refused(object)).map((decision) => ({ ...decision, below: [] })) : known;
+    // an object that does not exist yet may be known to the controller that will create it
+    const found = await client
+      .resource(kind)
+      .get(at, name)
+      .catch((error: unknown) => {
+        if (isNotFound(error) && links.length > 0) return undefined;
+        throw error;
+      });
+    const moment = now();
+    const rest = found ? [tell(EXPLAINED_KINDS.has(kind.kind) ? describeIdleObject(object, found) : say`${subject(object)} waits for nothing that is known here`)] : [];
+    return {
+      apiVersion: "mockube.dev/v1",
+      kind: "Explanation",
+      object: { apiVersion: apiVersionOf(kind), ...object, exists: found !== undefined },
+      reasons: links.map((link) => toReason(link, moment, tell)),
+      ...(still ? { timeStandsStill: true } : {}),
+      text: (links.length > 0
+        ? [...links.flatMap((link) => paragraph(link, moment, tell)), ...(still ? [`  ${tell(explainStoppedClock(links, moment))}`] : [])]
+        : rest
+      )
+        // other clients chose these messages and names
+        .map(oneLine)
+        .join("\n"),
+    };
+  };
+}

@@ -1,0 +1,156 @@
+import { type Client, isNotFound } from "../../client/index.js";
+import { ensureDefaultServiceCIDR } from "../../controllers/servicecidr/index.js";
+import { csiDriversFor, type Environment, snapshotDefinitionsFor, storageClassesFor } from "../../controllers/volume/index.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { SYSTEM_PRIORITY_CLASSES } from "../../api/kinds/scheduling/priorityclass/index.js";
+import { defaultNodes, type NodePool, poolNodes } from "../../kubelet/index.js";
+import { serviceAddress } from "../../server/pipeline/resources/service-ips.js";
+import { publishClientCas } from "../identity/client-ca.js";
+import { METRICS_SERVER_OBJECTS } from "./metrics-server.js";
+
+const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
+const ref = (group: string, resource: string) => ({ group, version: "v1", resource });
+
+/** What a new cluster contains. */
+interface BootstrapOptions {
+  readonly environment: Environment;
+  /** How many equal nodes there are, or the pools that they form. */
+  readonly nodes: number | readonly NodePool[];
+  /** Whether the cluster has metrics about the resources that pods use. */
+  readonly metrics: boolean;
+  /** Whether imported files replace this node, class or driver. */
+  readonly isOverridden?: (kind: string, name: string) => boolean;
+  /** The port of the API server, for the endpoints of default/kubernetes. */
+  readonly apiPort: number;
+  /** The network for the addresses of Services; default/kubernetes has the first address. */
+  readonly clusterIPs: string;
+  /** Certificate authorities for client certificates, in PEM. */
+  readonly clientCa: string;
+  /** The cluster's own certificate authority; "" if it has none. */
+  readonly ownCa: string;
+  /** Only a first start makes classes, nodes and the objects of DNS: if the user deletes them, they stay deleted. */
+  readonly first: boolean;
+  /** The Corefile for the `coredns` ConfigMap. */
+  readonly corefile: string;
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+}
+
+/**
+ * Makes the objects that kube-apiserver makes itself (namespaces, the kubernetes Service and its endpoints). In a new cluster it also makes those that come
+ * with the environment: classes, CSI drivers, snapshot kinds, nodes, the kube-dns Service and its configuration. Existing objects stay as they are.
+ */
+export async function bootstrap(client: Client, options: BootstrapOptions): Promise<void> {
+  const ensure = async (group: string, resource: string, namespace: string, object: KubeObject): Promise<void> => {
+    const resources = client.resource(ref(group, resource));
+    // a create would be refused because the existing Service holds the address, before its name is checked
+    try {
+      await resources.get(namespace, object.metadata.name as string);
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+      await resources.create(namespace, object);
+    }
+  };
+  const ships = <T extends { readonly metadata: { readonly name?: string } }>(kind: string, objects: readonly T[]): readonly T[] =>
+    objects.filter(({ metadata }) => !options.isOverridden?.(kind, metadata.name ?? ""));
+  // made before the namespace default, which marks the end of a first start: after an interruption, the next start is a first start again
+  const shipped = options.first
+    ? [
+        ...ships("StorageClass", storageClassesFor(options.environment)).map((c) => ensure("storage.k8s.io", "storageclasses", "", c as unknown as KubeObject)),
+        ...ships("CSIDriver", csiDriversFor(options.environment)).map((d) => ensure("storage.k8s.io", "csidrivers", "", d as unknown as KubeObject)),
+        ...ships("CustomResourceDefinition", snapshotDefinitionsFor(options.environment)).map((d) =>
+          ensure("apiextensions.k8s.io", "customresourcedefinitions", "", d),
+        ),
+        ...ships("Node", initialNodes(options)).map((n) => ensure("", "nodes", "", n)),
+      ]
+    : [];
+  // made before the first Service, which takes its address from it
+  await Promise.all([ensureDefaultServiceCIDR(client, [options.clusterIPs], options.now), ...shipped]);
+  const namespace = (name: string): Promise<void> => ensure("", "namespaces", "", { metadata: { name } });
+  if (options.first && options.environment !== "none") {
+    await namespace("kube-system");
+    await Promise.all([
+      ensure("", "services", "kube-system", dnsService(options.clusterIPs)),
+      ensure("", "configmaps", "kube-system", dnsConfig(options.corefile)),
+      ...(options.metrics ? METRICS_SERVER_OBJECTS.map(({ group, resource, object }) => ensure(group, resource, "", object)) : []),
+    ]);
+  }
+  await Promise.all(SYSTEM_NAMESPACES.map(namespace));
+  await Promise.all([
+    ensure("", "services", "default", kubernetesService(options)),
+    reconcileApiEndpoints(client, options),
+    publishClientCas(client, options.clientCa, options.ownCa, options.now),
+    ...SYSTEM_PRIORITY_CLASSES.map(({ name, ...content }) => ensure("scheduling.k8s.io", "priorityclasses", "", { metadata: { name }, ...content })),
+  ]);
+}
+
+const initialNodes = ({ nodes, clusterIPs }: BootstrapOptions) => (typeof nodes === "object" ? poolNodes(nodes, clusterIPs) : defaultNodes(nodes, clusterIPs));
+
+/** The address of the host as the simulated nodes see it: endpoints may not have loopback addresses. */
+export const API_ADDRESS = "172.18.0.1";
+const LABELS = { component: "apiserver", provider: "kubernetes" };
+
+/** Source: pkg/controlplane/controller/kubernetesservice. */
+const kubernetesService = ({ apiPort, clusterIPs }: BootstrapOptions): KubeObject => ({
+  metadata: { name: "kubernetes", namespace: "default", labels: LABELS },
+  spec: {
+    type: "ClusterIP",
+    clusterIP: serviceAddress(clusterIPs, 1),
+    clusterIPs: [serviceAddress(clusterIPs, 1)],
+    ipFamilies: ["IPv4"],
+    ipFamilyPolicy: "SingleStack",
+    sessionAffinity: "None",
+    ports: [{ name: "https", port: 443, protocol: "TCP", targetPort: apiPort }],
+  },
+});
+
+/** The tenth address of the range, as in kubeadm. */
+export const dnsAddress = (clusterIPs: string): string => serviceAddress(clusterIPs, 10);
+
+/** The Service has no pods: mockube's own DNS server answers. Source: cmd/kubeadm/app/phases/addons/dns. */
+const dnsService = (clusterIPs: string): KubeObject => ({
+  metadata: {
+    name: "kube-dns",
+    namespace: "kube-system",
+    labels: { "k8s-app": "kube-dns", "kubernetes.io/cluster-service": "true", "kubernetes.io/name": "CoreDNS" },
+    annotations: { "prometheus.io/port": "9153", "prometheus.io/scrape": "true" },
+  },
+  spec: {
+    clusterIP: dnsAddress(clusterIPs),
+    ports: [
+      { name: "dns", port: 53, protocol: "UDP", targetPort: 53 },
+      { name: "dns-tcp", port: 53, protocol: "TCP", targetPort: 53 },
+      { name: "metrics", port: 9153, protocol: "TCP", targetPort: 9153 },
+    ],
+    selector: { "k8s-app": "kube-dns" },
+  },
+});
+
+const dnsConfig = (corefile: string): KubeObject => ({
+  metadata: { name: "coredns", namespace: "kube-system" },
+  data: { Corefile: corefile },
+});
+
+/** Makes the endpoints of the API server, or updates them when its port has changed. Source: pkg/controlplane/reconcilers. */
+export async function reconcileApiEndpoints(client: Client, { apiPort }: Pick<BootstrapOptions, "apiPort">): Promise<void> {
+  const put = async (group: string, resource: string, object: KubeObject): Promise<void> => {
+    const resources = client.resource(ref(group, resource));
+    try {
+      await resources.modify("default", object.metadata.name as string, (current) => ({ ...current, ...object, metadata: current.metadata }));
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+      await resources.create("default", object);
+    }
+  };
+  const port = { name: "https", port: apiPort, protocol: "TCP" };
+  await put("", "endpoints", {
+    metadata: { name: "kubernetes", namespace: "default", labels: { "endpointslice.kubernetes.io/skip-mirror": "true" } },
+    subsets: [{ addresses: [{ ip: API_ADDRESS }], ports: [port] }],
+  });
+  await put("discovery.k8s.io", "endpointslices", {
+    metadata: { name: "kubernetes", namespace: "default", labels: { "kubernetes.io/service-name": "kubernetes" } },
+    addressType: "IPv4",
+    endpoints: [{ addresses: [API_ADDRESS], conditions: { ready: true } }],
+    ports: [port],
+  });
+}

@@ -1,0 +1,170 @@
+import { createAvailabilityController, type AggregatedServers } from "../../controllers/apiservice/index.js";
+import { createCertificatesController, type Sign } from "../../controllers/certificates/index.js";
+import { clusterRoleAggregationController } from "../../controllers/clusterroleaggregation/index.js";
+import { cronJobController } from "../../controllers/cronjob/index.js";
+import { customResourceDefinitionController } from "../../controllers/customresourcedefinition/index.js";
+import { daemonSetController } from "../../controllers/daemonset/index.js";
+import { deploymentController } from "../../controllers/deployment/index.js";
+import { deviceTaintEvictionController } from "../../controllers/devicetainteviction/index.js";
+import { disruptionController } from "../../controllers/disruption/index.js";
+import { endpointsController } from "../../controllers/endpoints/index.js";
+import { endpointSliceController, endpointSliceMirroringController } from "../../controllers/endpointslice/index.js";
+import { createBalancerController, createExternalAddresses, hasBalancers } from "../../controllers/external/index.js";
+import { flowControlController } from "../../controllers/flowcontrol/index.js";
+import { createGarbageCollector } from "../../controllers/gc/index.js";
+import type { AskServer } from "../../controllers/horizontalpodautoscaler/adapters.js";
+import { horizontalPodAutoscalerController } from "../../controllers/horizontalpodautoscaler/index.js";
+import { ipAddressRepairController } from "../../controllers/ipaddress/index.js";
+import { jobController } from "../../controllers/job/index.js";
+import { createNamespaceController, type NamespaceOptions } from "../../controllers/namespace/index.js";
+import { nodeLifecycleController, startCSINodes, taintEvictionController } from "../../controllers/node/index.js";
+import { podGCController } from "../../controllers/podgc/index.js";
+import { replicaSetController, replicationControllerController } from "../../controllers/replicaset/index.js";
+import { resourceClaimController } from "../../controllers/resourceclaim/index.js";
+import { createResourceQuotaController } from "../../controllers/resourcequota/index.js";
+import { stoppable } from "../../client/workqueue/work-queue.js";
+import type { ServedResource, ServedResources } from "../../controllers/runtime/served-resources.js";
+import type { Controller } from "../../client/component/types.js";
+import { schedulerController } from "../../controllers/scheduler/index.js";
+import { createRootCAPublisher, serviceAccountController } from "../../controllers/serviceaccount/index.js";
+import { createTokenController, type TokenControllerOptions } from "../../controllers/serviceaccount/tokens.js";
+import { createDefaultServiceCIDRController, serviceCIDRController } from "../../controllers/servicecidr/index.js";
+import { statefulSetController } from "../../controllers/statefulset/index.js";
+import { tokenCleanerController } from "../../controllers/token-cleaner/index.js";
+import { createTtlAfterFinishedController } from "../../controllers/ttlafterfinished/index.js";
+import { createPolicyStatusController } from "../../controllers/validatingadmissionpolicystatus/index.js";
+import { createAttachDetachController } from "../../controllers/volume/attachdetach/index.js";
+import { attributesClassProtectionController } from "../../controllers/volume/attributes-class/index.js";
+import type { Drivers } from "../../controllers/volume/driver/driver.js";
+import { createVolumeController, driversOf, type Environment } from "../../controllers/volume/index.js";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { ALL_VERBS, type Kind } from "../../api/kinds/kind.js";
+import type { ServiceRanges } from "../../server/pipeline/resources/services.js";
+
+/** What the components need from the cluster. */
+export interface ControllerDeps {
+  readonly kinds: KindCatalogue;
+  readonly caCert: string;
+  /** Signs with the key of that certificate authority. */
+  readonly sign: Sign;
+  readonly token: TokenControllerOptions["token"];
+  readonly volumesDir: string;
+  readonly environment: Environment;
+  /** Absent if nodes are not simulated. */
+  readonly kubelet?: Controller;
+  /** Deletes a namespace's objects on aggregated API servers. */
+  readonly others?: NamespaceOptions["others"];
+  /** Asks metrics adapters for the metrics of autoscalers. */
+  readonly askServer: AskServer;
+  /** How long a finished Job with a TTL stays at least. */
+  readonly shortestStayMs?: number;
+  /** Adds injected faults to volume drivers. */
+  faulty?(drivers: Drivers): Drivers;
+}
+
+/** Controllers that are part of kube-apiserver itself, and run even if all others are off. */
+export const apiServerControllers = ({ clusterIPs }: ServiceRanges, servers: AggregatedServers): readonly Controller[] => [
+  createDefaultServiceCIDRController({ cidrs: [clusterIPs] }),
+  ipAddressRepairController,
+  createAvailabilityController(servers),
+  flowControlController,
+  customResourceDefinitionController,
+];
+
+/** Resources that can be listed and deleted. Those that are not stored, such as reviews, are left out. */
+export function servedResources(kinds: KindCatalogue): ServedResources {
+  let from: readonly Kind[] = [];
+  let resources: readonly ServedResource[] = [];
+  return {
+    list() {
+      if (from === kinds.stored) return resources;
+      from = kinds.stored;
+      resources = from
+        .filter((k) => (k.verbs ?? ALL_VERBS).includes("delete"))
+        .map(({ group, version, resource, kind, namespaced }) => ({ group, version, resource, kind, namespaced }));
+      return resources;
+    },
+    onChange(listener) {
+      let due = false;
+      const tell = (): void => {
+        if (!due) return;
+        due = false;
+        listener();
+      };
+      // definitions often come in groups, so one look per turn is enough
+      const unfollow = kinds.follow(() => {
+        if (!due) queueMicrotask(tell);
+        due = true;
+      });
+      return () => {
+        due = false;
+        unfollow();
+      };
+    },
+  };
+}
+
+/** The kubelets, and what they report of CSI drivers. */
+const withCsiNodes = (kubelet: Controller, environment: Environment): Controller => ({
+  name: kubelet.name,
+  start(ctx) {
+    const running = [kubelet.start(ctx), startCSINodes(ctx, environment)];
+    return stoppable(...running.map((one) => () => one.stop()));
+  },
+});
+
+/** All components that act on objects, in the order in which they start: those that others need come first. */
+export function createControllers({
+  kinds,
+  caCert,
+  sign,
+  token,
+  volumesDir,
+  environment,
+  kubelet,
+  others,
+  askServer,
+  shortestStayMs,
+  faulty = (drivers) => drivers,
+}: ControllerDeps): Controller[] {
+  const served = servedResources(kinds);
+  const drivers = faulty(driversOf({ volumesDir, environment }));
+  return [
+    serviceAccountController,
+    clusterRoleAggregationController,
+    createRootCAPublisher({ caCert }),
+    createTokenController({ caCert, token }),
+    ...(kubelet ? [withCsiNodes(kubelet, environment)] : []),
+    nodeLifecycleController,
+    taintEvictionController,
+    deviceTaintEvictionController,
+    podGCController,
+    schedulerController,
+    createVolumeController({ volumesDir, environment, drivers, served }),
+    createAttachDetachController(drivers),
+    attributesClassProtectionController,
+    serviceCIDRController,
+    endpointSliceController,
+    endpointSliceMirroringController,
+    endpointsController,
+    createExternalAddresses(environment),
+    ...(hasBalancers(environment) ? [createBalancerController(environment)] : []),
+    daemonSetController,
+    statefulSetController,
+    replicaSetController,
+    replicationControllerController,
+    deploymentController,
+    horizontalPodAutoscalerController(served, askServer),
+    disruptionController(served),
+    jobController,
+    cronJobController,
+    createTtlAfterFinishedController(shortestStayMs),
+    tokenCleanerController,
+    resourceClaimController,
+    createPolicyStatusController(kinds),
+    createCertificatesController({ sign }),
+    createResourceQuotaController(served),
+    createNamespaceController(served, { others }),
+    createGarbageCollector(served),
+  ];
+}

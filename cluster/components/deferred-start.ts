@@ -1,0 +1,118 @@
+/**
+ * A large cluster that starts again answers before its controllers and kubelets run, as kube-apiserver does. These start when all pods and nodes are read, and
+ * take new work first. Then they look at all other objects, which takes many seconds. Clients are served meanwhile.
+ */
+import { DeferredInitialSync } from "../../client/deferred-initial-sync.js";
+import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
+import { forEachYielding, scheduleTask } from "../../server/cooperative-tasks.js";
+import { decodeEntry } from "../../server/pipeline/objects.js";
+import type { Store } from "../../storage/index.js";
+import { componentStartSteps, type ControlPlane } from "../control-plane.js";
+import { createDeferred } from "./deferred.js";
+import type { ShutdownStack } from "../shutdown-stack.js";
+
+/** Up to this many pods, a start takes a few seconds, and waits until the controllers have looked at all. */
+const LARGE_CLUSTER_PODS = 10_000;
+/** Scheduler and kubelets must know all of these before they act. */
+const READ_FIRST: readonly string[] = ["pods", "nodes"];
+/** Controllers read all objects of these resources, and some look them up by name. In the order of their keys, they are read several times faster. */
+const READ_LATER: readonly string[] = [
+  ...["services", "endpoints", "endpointslices", "deployments", "replicasets", "statefulsets"],
+  ...["persistentvolumes", "persistentvolumeclaims", "volumeattachments", "csinodes"],
+];
+/** How long the look at old objects waits at most until new work is done, in milliseconds. */
+const MAX_DEFER_MS = 3000;
+
+export const isLargeCluster = (store: Pick<Store, "count">): boolean => store.count("/registry/pods/") > LARGE_CLUSTER_PODS;
+
+/** A cluster that starts again is idle after few writes. With this many, it has work that may not end, such as a workload with millions of replicas. */
+const BUSY_WRITES = 1000;
+
+/** Resolves when `idle` does, or when the store has had many writes since `revision`. */
+export function idleOrBusy(store: Store, revision: number, idle: Promise<void>): Promise<void> {
+  const busy = createDeferred();
+  const check = (): void => {
+    if (store.revision - revision > BUSY_WRITES) busy.fulfill();
+  };
+  const watcher = store.watch({ prefix: "", after: store.revision, onEvents: check });
+  check();
+  return Promise.race([idle, busy.promise]).finally(() => watcher.stop());
+}
+
+export interface DeferredStart {
+  readonly old: DeferredInitialSync;
+  /** Starts the components, one after the other, in later turns of the event loop. */
+  start(plane: ControlPlane): void;
+  /** Resolves when the components take new work, or when the cluster stops before. */
+  acts(): Promise<void>;
+  /** Resolves when all components run and were told of all objects, or when the cluster stops before. */
+  started(): Promise<void>;
+}
+
+function* preloadObjects({ store, server }: ControlPlane, resources: readonly string[]): Iterable<unknown> {
+  const isRead = (kind: Kind): boolean => kind.schema.builtIn && resources.includes(kind.resource);
+  for (const kind of server.services.kinds.stored.filter(isRead)) for (const entry of store.list(storagePrefix(kind)).entries) yield decodeEntry(entry, kind);
+}
+
+/** `ready`: resolves when the cluster has said that it is ready. */
+export function createDeferredStart(store: Store, ready: Promise<void>, shutdown: ShutdownStack): DeferredStart {
+  const old = new DeferredInitialSync(store);
+  const [acting, finished] = [createDeferred(), createDeferred()];
+  let isStopped = false;
+  const finish = (): void => {
+    acting.fulfill();
+    finished.fulfill();
+  };
+
+  function* untilStopped(steps: Iterable<unknown>): Iterable<void> {
+    const iterator = steps[Symbol.iterator]();
+    while (!isStopped && !iterator.next().done) yield;
+  }
+  const runInTimeSlices = (steps: Iterable<unknown>): Promise<void> => forEachYielding(untilStopped(steps), () => {});
+
+  async function startEach(components: readonly { start(): void }[]): Promise<void> {
+    for (const component of components) {
+      await new Promise<void>(scheduleTask);
+      if (!isStopped) component.start();
+    }
+  }
+
+  async function run(plane: ControlPlane): Promise<void> {
+    await runInTimeSlices(preloadObjects(plane, READ_FIRST));
+    if (isStopped) return;
+    const components = [...componentStartSteps(plane)];
+    await startEach(components.filter(({ readsAll }) => !readsAll));
+    acting.fulfill();
+    if (isStopped) return;
+    await new Promise<void>((resolve) => plane.context.activity.defer(resolve, MAX_DEFER_MS));
+    await runInTimeSlices(preloadObjects(plane, READ_LATER));
+    await startEach(components.filter(({ readsAll }) => readsAll));
+    await runInTimeSlices(old.replayDeferred());
+  }
+
+  return {
+    old,
+    acts: () => acting.promise,
+    started: () => finished.promise,
+    start(plane) {
+      old.markRevision();
+      shutdown.add(() => {
+        isStopped = true;
+        finish();
+      });
+      const { activity } = plane.context;
+      // callers that wait until the cluster is idle also wait for this start
+      activity.begin();
+      void ready
+        .then(() => run(plane))
+        .catch((error: Error) => {
+          plane.halted = error;
+          plane.common.log.error({ error: String(error) }, "not all controllers have started");
+        })
+        .finally(() => {
+          activity.end();
+          finish();
+        });
+    },
+  };
+}

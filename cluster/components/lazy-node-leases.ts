@@ -1,0 +1,12 @@
+/** The Leases of nodes are renewed for clients that look at them. */
+import type { Heartbeats } from "../../client/component/heartbeats.js";
+import type { Kind } from "../../api/kinds/kind.js";
+import type { LazyObjects } from "../../server/pipeline/types.js";
+
+const isNodeLeaseRequest = ({ group, resource }: Kind, namespace: string): boolean =>
+  resource === "leases" && group === "coordination.k8s.io" && (namespace === "" || namespace === "kube-node-lease");
+
+export const lazyNodeLeases = (heartbeats: Heartbeats): LazyObjects => ({
+  read: (kind, namespace) => (isNodeLeaseRequest(kind, namespace) ? heartbeats.renew() : undefined),
+  watch: (kind, namespace) => (isNodeLeaseRequest(kind, namespace) ? heartbeats.watch() : undefined),
+});

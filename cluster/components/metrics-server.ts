@@ -1,0 +1,32 @@
+import { METRICS_API, METRICS_READER } from "../../api/kinds/metrics/index.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+
+/** Helm adopts existing objects if they carry the labels and annotations of the release that it installs. */
+const HELM_RELEASE_METADATA = {
+  labels: { "app.kubernetes.io/managed-by": "Helm" },
+  annotations: { "meta.helm.sh/release-name": "metrics-server", "meta.helm.sh/release-namespace": "kube-system" },
+};
+
+/** Without a Service, because the API server answers for this API itself. */
+const metricsApiService: KubeObject = {
+  metadata: { name: METRICS_API, ...HELM_RELEASE_METADATA },
+  spec: { group: "metrics.k8s.io", version: "v1beta1", groupPriorityMinimum: 100, versionPriority: 100 },
+};
+
+/** The role that may read metrics, which is aggregated into view, edit and admin. */
+export const metricsReaderRole: KubeObject = {
+  metadata: {
+    name: METRICS_READER,
+    labels: Object.fromEntries(["view", "edit", "admin"].map((role) => [`rbac.authorization.k8s.io/aggregate-to-${role}`, "true"])),
+  },
+  rules: [{ apiGroups: ["metrics.k8s.io"], resources: ["pods", "nodes"], verbs: ["get", "list", "watch"] }],
+};
+
+/**
+ * The objects of metrics-server that a new cluster has: the registration of its API, and the role for readers. Source: kubernetes-sigs/metrics-server
+ * manifests/base.
+ */
+export const METRICS_SERVER_OBJECTS = [
+  { group: "apiregistration.k8s.io", resource: "apiservices", object: metricsApiService },
+  { group: "rbac.authorization.k8s.io", resource: "clusterroles", object: metricsReaderRole },
+] as const;

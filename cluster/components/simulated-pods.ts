@@ -1,0 +1,221 @@
+/** The simulated pods: the kubelets, the programs in their containers, and the connections to them. */
+import path from "node:path";
+import type { Informers } from "../../client/client.js";
+import { PODS, type Pod } from "../../client/api.js";
+import type { DecisionJournal } from "../../client/component/journal.js";
+import type { ActivityTracker, Clock } from "../../client/component/types.js";
+import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
+import type { DnsResponder } from "../../dns/index.js";
+import { RCODE } from "../../dns/wire/records.js";
+import { createKubelet, type Kubelet, type KubeletOptions } from "../../kubelet/index.js";
+import { heldImage } from "../../kubelet/identity.js";
+import { createFolders, type Folders } from "../../kubelet/inside/folders.js";
+import { emptyDirFolder } from "../../kubelet/inside/recipe/folders.js";
+import type { InsideOptions, KubeletEnvironment } from "../../kubelet/inside/types.js";
+import { type ContainerLogs, createLogs } from "../../kubelet/logs/index.js";
+import { createServing } from "../../kubelet/serving.js";
+import { TerminationCounts } from "../../kubelet/status-manager/terminations.js";
+import type { Usages } from "../../kubelet/usage.js";
+import type { Container } from "../../api/kinds/schema/api/core.v1.js";
+import type { Datagrams } from "../../containers/container.js";
+import type { Programs } from "../../containers/own/types.js";
+import { createContainers } from "../../containers/runtime.js";
+import type { StreamingRuntime } from "../../server/streams/pods.js";
+import { API_ADDRESS, dnsAddress } from "./bootstrap.js";
+import type { KubeletServer, KubeletServerOptions } from "../network/kubelet-server.js";
+import { createNetwork, type InProcessListener } from "../network/pod-network.js";
+import { createNodeServers } from "../network/node-servers.js";
+import { createPodDnsFactory } from "../network/pod-dns.js";
+import { DEFAULT_PROGRAM_MEMORY } from "../options/heap-limits.js";
+
+interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
+  readonly clock: Clock;
+  readonly activity: ActivityTracker;
+  readonly journal: DecisionJournal;
+  /** The state folder, or a temporary folder for a cluster in memory. */
+  readonly folder: string;
+  /** The network for the addresses of Services. */
+  readonly clusterIPs: string;
+  /** The address of DNS for pods; by default the tenth of that network. */
+  readonly nameServer?: string;
+  /** A function, because the informers are made after the pods. */
+  informers(): Informers;
+  /** Chooses one of a service's pods. */
+  readonly random: () => number;
+  /** The cluster's DNS; undefined if it is off or has not started. */
+  dns(): Pick<DnsResponder, "exchange" | "inPod"> | undefined;
+  readonly usage: Usages;
+  /** Makes the tokens that pods find in their volumes. */
+  readonly token: KubeletEnvironment["token"];
+  /** Whether the pod's tokens are there; if not, `wake` is called later. Absent: they are made when a program reads them. */
+  hasTokens?(pod: Pod, wake: () => void): boolean;
+  /** Images that run the user's own programs. */
+  readonly programs?: Programs;
+  /** See `ClusterOptions.programMemory`. */
+  readonly programMemory?: number;
+  /** Resolves when the kubelets have started, and the pod with this uid has what its programs need. */
+  awake(uid: string): Promise<void>;
+  /** Resolves when the kubelets have started and the cluster is idle, apart from components that wait for this themselves. */
+  calm(): Promise<void>;
+  /** Where pods reach the API server; undefined until it listens. */
+  api(): InProcessListener | undefined;
+  /** How the kubelets authenticate and authorize clients. */
+  readonly access: Omit<KubeletServerOptions, "pods">;
+  /** Whether another process runs this pod (by uid) or node (by name) now, so that its files stay. Absent: no other process does. */
+  isElsewhere?(of: "pod" | "node", name: string): boolean;
+}
+
+type FindStandIn = NonNullable<InsideOptions["standInFor"]>;
+type IsElsewhere = NonNullable<SimulatedPodsOptions["isElsewhere"]>;
+
+export interface SimulatedPods {
+  readonly kubelet: Kubelet;
+  readonly serving: StreamingRuntime;
+  /** The server of a node's kubelet, for connections from outside of this process. */
+  server(node: string): KubeletServer;
+  /** Opens a UDP port in the cluster's network, for a client outside of it. */
+  bind(hear: (message: Uint8Array) => void): Datagrams;
+  /** Lets `find` choose the programs of containers that start from now on, until the returned function is called. */
+  standIn(find: FindStandIn): () => void;
+  /** Drops what is cached about the folders of volumes, pods and nodes, because they were replaced. */
+  forgetDisks(): void;
+  /** Writes buffered container output to the state folder, before that is copied. */
+  flushLogs(): void;
+  stop(): void;
+}
+
+/** The source address of queries from pods, which does not affect the answers. */
+const PEER = { address: "127.0.0.1", port: 0 };
+
+/**
+ * Changes a DNS answer to what a pod would get on a real cluster. If the Corefile forwards nothing, mockube's DNS refuses names outside the cluster. A real
+ * cluster forwards such queries, and an unknown name gives NXDOMAIN.
+ */
+export function toForwardedAnswer(answer: Uint8Array): Uint8Array {
+  if ((answer[3] & 15) !== RCODE.REFUSED) return answer;
+  // copied, because the server may send the same bytes again
+  const changed = Uint8Array.from(answer);
+  changed[3] = (changed[3] & ~15) | RCODE.NXDOMAIN;
+  return changed;
+}
+
+/** The folders, without the removal of those that another process uses. */
+const protectSharedFolders = (folders: Folders, isElsewhere: IsElsewhere): Folders => ({
+  ...folders,
+  pods: () => folders.pods().filter((uid) => !isElsewhere("pod", uid)),
+  remove(of, name) {
+    if (!isElsewhere(of, name)) folders.remove(of, name);
+  },
+});
+
+const protectSharedLogs = (logs: ContainerLogs, isElsewhere: IsElsewhere): ContainerLogs => ({
+  ...logs,
+  forget(uid) {
+    if (!isElsewhere("pod", uid)) logs.forget(uid);
+  },
+});
+
+export function createSimulatedPods({
+  clock,
+  activity,
+  journal,
+  folder,
+  clusterIPs,
+  nameServer = dnsAddress(clusterIPs),
+  informers,
+  random,
+  dns,
+  token,
+  hasTokens,
+  awake,
+  calm,
+  api,
+  access,
+  programs,
+  programMemory = DEFAULT_PROGRAM_MEMORY,
+  usage,
+  isElsewhere = () => false,
+  ...options
+}: SimulatedPodsOptions): SimulatedPods {
+  const network = createNetwork({
+    informers,
+    journal,
+    random,
+    now: () => clock.now(),
+    api,
+    early: (address) => kubelet.inside.podAt(address),
+    names: nameServer,
+    async ask(message) {
+      const answer = await dns()?.exchange(Buffer.from(message), "tcp", PEER);
+      return answer && toForwardedAnswer(answer);
+    },
+  });
+  const containers = createContainers({
+    time: clock,
+    state: folder,
+    wake: (address) => kubelet.inside.wakeAddress(address),
+    ...network.options,
+    host: (address, port, from) => network.options.host(address, port, from) ?? kubelets.at(address, port),
+    serveNames: createPodDnsFactory(dns),
+    work: activity,
+    programs,
+    memory: programMemory,
+  });
+  const logs = protectSharedLogs(createLogs({ folder: path.join(folder, "logs"), now: () => clock.now() }), isElsewhere);
+  // most programs wait for a client, and get their tokens with it
+  const begins = ({ image = "", command, args }: Container): boolean => containers.classifyCommand(heldImage(image).full, command, args) === "acts";
+  const isPrepared = hasTokens && ((pod: Pod, wake: () => void): boolean => !pod.spec.containers.some(begins) || hasTokens(pod, wake));
+  const renewsTokens = hasTokens !== undefined;
+  const place = {
+    isPrepared,
+    renewsTokens,
+    folders: protectSharedFolders(createFolders(folder), isElsewhere),
+    dns: { address: nameServer, domain: DEFAULT_COREFILE.domain },
+    token,
+  };
+  const terminations = new TerminationCounts();
+  const standIns = new Set<FindStandIn>();
+  const standInFor: FindStandIn = (pod, container) => [...standIns].map((find) => find(pod, container)).find(Boolean);
+  const standIn = (find: FindStandIn): (() => void) => {
+    standIns.add(find);
+    return () => void standIns.delete(find);
+  };
+  const kubelet: Kubelet = createKubelet({ ...options, clusterIPs, terminations, inside: { containers, logs, place, standInFor } });
+  const serving = createServing({
+    inside: { ...kubelet.inside, container: (uid, name) => awake(uid).then(() => kubelet.inside.container(uid, name)) },
+    logs,
+    containers,
+    pod: (namespace, name) => informers().informer<Pod>(PODS).get(namespace, name),
+    now: () => clock.now(),
+  });
+  const connect: StreamingRuntime["connect"] = (address, port) => calm().then(() => containers.dial(address, port, API_ADDRESS));
+  const running: StreamingRuntime = { ...serving, connect };
+  const kubelets = createNodeServers(
+    informers,
+    { ...access, pods: running },
+    {
+      clock,
+      usage,
+      terminations,
+      dns: place.dns,
+      log: serving.logs,
+      logFile: logs.file,
+      disk: { emptyDir: (pod, name) => containers.used(emptyDirFolder(place, pod, name)), layer: kubelet.inside.written, log: logs.size },
+      usedBy: (volume) => containers.used(place.folders.path("volume", volume)),
+    },
+  );
+  const stop = (): void => {
+    network.stop();
+    logs.stop();
+  };
+  return {
+    kubelet,
+    serving: running,
+    server: kubelets.of,
+    bind: (hear) => containers.bind(API_ADDRESS, hear),
+    standIn,
+    forgetDisks: () => containers.forgetDisks(),
+    flushLogs: logs.flush,
+    stop,
+  };
+}

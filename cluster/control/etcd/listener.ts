@@ -1,0 +1,57 @@
+import { statSync } from "node:fs";
+import { mkdir, rm } from "node:fs/promises";
+import path from "node:path";
+import { createEtcd } from "../../../storage/etcd/index.js";
+import { generateCertificates } from "../../../server/auth/ca.js";
+import type { ControlPlane } from "../../control-plane.js";
+import { writeFileAtomic } from "../../state/atomic-write.js";
+import { serverNames, urlHost } from "../../identity/certificate-names.js";
+import { listenTcp } from "../../network/tcp-listener.js";
+import type { ShutdownStack } from "../../shutdown-stack.js";
+import { issueClientCertificate } from "../../identity/users.js";
+import { createValueCodec } from "./value-codec.js";
+
+/** The port of etcd's API, and the files that etcdctl needs. */
+export interface EtcdPort {
+  readonly port: number;
+  /** Contains `ca.crt`, `client.crt` and `client.key`, and `env`, which sets etcdctl's variables for them. */
+  readonly folder: string;
+}
+
+/** The content of `env`, which a shell reads. The folder's name is quoted, because it may contain any character. */
+function etcdctlEnvFile(url: string, folder: string): string {
+  const values = { ENDPOINTS: url, CACERT: path.join(folder, "ca.crt"), CERT: path.join(folder, "client.crt"), KEY: path.join(folder, "client.key") };
+  return Object.entries(values)
+    .map(([name, value]) => `export ETCDCTL_${name}='${value.replaceAll("'", "'\\''")}'\n`)
+    .join("");
+}
+
+/**
+ * Opens etcd's API. etcd has no RBAC, so every client that is let in may do everything. Therefore it has its own certificate authority, as in kubeadm, which is
+ * made again at each start, and accepts only clients with a certificate from it.
+ */
+export async function openEtcd(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<EtcdPort> {
+  const { common, store } = plane;
+  const { names, addresses } = serverNames(common.host, common.options.san);
+  const { ca, server } = generateCertificates(names, addresses, Date.now());
+  const client = issueClientCertificate(ca, { name: "etcd-client" }, Date.now());
+  const folder = path.join(plane.folder, "etcd");
+  await mkdir(folder, { recursive: true });
+  shutdown.add(() => rm(folder, { recursive: true, force: true }));
+  let url = "";
+  const etcd = createEtcd({
+    store,
+    contents: createValueCodec(() => plane.server.services.kinds.stored),
+    url: () => url,
+    // a store in memory has no file
+    size: () => statSync(path.join(plane.folder, "store.db"), { throwIfNoEntry: false })?.size ?? 0,
+    tls: { ...server, callers: ca.cert },
+  });
+  shutdown.add(() => etcd.stop());
+  const listener = await listenTcp(common.host, port, (socket) => etcd.enter(socket));
+  shutdown.add(() => listener.close());
+  url = `https://${urlHost(common.host)}:${listener.port}`;
+  const files = { "ca.crt": ca.cert, "client.crt": client.cert, "client.key": client.key, env: etcdctlEnvFile(url, folder) };
+  for (const [name, text] of Object.entries(files)) await writeFileAtomic(path.join(folder, name), text);
+  return { port: listener.port, folder };
+}

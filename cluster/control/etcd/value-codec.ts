@@ -1,0 +1,62 @@
+/** The store as etcd's clients see it: objects in JSON, as kube-apiserver stores them with --storage-media-type=application/json. */
+import { type ValueCodec, invalidValue } from "../../../storage/etcd/index.js";
+import { expectKind, decodeBody } from "../../../server/codec/body.js";
+import { withSortedKeys } from "../../../server/codec/custom.js";
+import { stringify } from "../../../server/codec/encode.js";
+import { DecodeError } from "../../../server/codec/errors.js";
+import { readWrittenObject, canonicalize, encodeAt } from "../../../server/pipeline/objects.js";
+import { type Kind, storageKey, storagePrefix, storedKind } from "../../../api/kinds/kind.js";
+import type { EncodedValue } from "../../../storage/store.js";
+
+/** The first bytes of values in protobuf. Source: apimachinery serializer/protobuf. */
+const PROTOBUF = Buffer.from("k8s\0");
+
+/** `stored`: returns the current kinds, as a new list after each change. */
+export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
+  let known: { readonly list: readonly Kind[]; readonly byPrefix: ReadonlyMap<string, Kind> } | undefined;
+  /** Undefined if the key does not belong to an object. */
+  const kindAt = (key: string): Kind | undefined => {
+    const list = stored();
+    if (known?.list !== list) known = { list, byPrefix: new Map(list.map((kind) => [storagePrefix(kind), storedKind(kind)])) };
+    const parts = key.split("/");
+    for (const length of [3, 4]) {
+      const kind = known.byPrefix.get(`${parts.slice(0, length).join("/")}/`);
+      if (kind) return kind;
+    }
+    return undefined;
+  };
+  const encoded = (kind: Kind, object: Parameters<typeof encodeAt>[0], revision: number): EncodedValue => ({
+    ...encodeAt(object, revision, kind.schema),
+    ...(kind.uncached ? { seldomRead: true } : {}),
+  });
+  return {
+    toEtcdValue(entry) {
+      const kind = kindAt(entry.key);
+      if (!kind) return entry.bytes;
+      const { metadata, ...rest } = readWrittenObject(entry, kind);
+      const { resourceVersion: _, ...own } = metadata;
+      const { kind: word, apiVersion, ...content } = rest;
+      const object = { kind: word, apiVersion, metadata: own, ...content };
+      return Buffer.from(`${stringify(kind.schema.builtIn ? object : withSortedKeys(object))}\n`);
+    },
+    async fromEtcdValue(key, value) {
+      const kind = kindAt(key);
+      if (!kind) return () => ({ bytes: value });
+      const { object } = await decodeBody(value, expectKind(kind), { protobuf: value.subarray(0, PROTOBUF.length).equals(PROTOBUF) }).catch(
+        (error: unknown) => {
+          throw error instanceof DecodeError ? invalidValue(key, error.message) : error;
+        },
+      );
+      const { namespace = "", name = "" } = object.metadata ?? {};
+      if (!name) throw invalidValue(key, "it has no metadata.name");
+      const place = storageKey(kind, namespace, name);
+      if (place !== key) throw invalidValue(key, `this object belongs to ${place}`);
+      const stored = kind.schema.builtIn ? canonicalize(kind, object) : object;
+      return (revision) => encoded(kind, stored, revision);
+    },
+    tombstone(entry, revision) {
+      const kind = kindAt(entry.key);
+      return kind ? encoded(kind, readWrittenObject(entry, kind), revision) : { bytes: entry.bytes };
+    },
+  };
+}

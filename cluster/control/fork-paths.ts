@@ -1,0 +1,37 @@
+/** Forks have their own ports. Clients that reach only the cluster's port, for example in a container, reach its forks below `/mockube/forks/ID/`. */
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import type { Socket } from "node:net";
+import type { ControlPlane } from "../control-plane.js";
+
+/** A fork to which the cluster forwards requests. */
+export interface ForkHandle {
+  server(): Promise<Server>;
+  /** Keeps the fork alive until the returned function is called. */
+  hold(): () => void;
+}
+
+/** The beginning of the forks' paths. */
+export const FORK_PATH_PREFIX = "/mockube/forks/";
+
+/** Forwards requests for forks before the server handles them itself. */
+export function routeForkRequests(server: Server, { forks }: Pick<ControlPlane, "forks">): void {
+  for (const event of ["request", "upgrade"]) {
+    const own = server.listeners(event);
+    server.removeAllListeners(event);
+    server.on(event, (request: IncomingMessage, answer: ServerResponse | Socket, ...rest: unknown[]) => {
+      const { url = "" } = request;
+      const end = url.startsWith(FORK_PATH_PREFIX) ? url.indexOf("/", FORK_PATH_PREFIX.length) : -1;
+      const fork = end < 0 ? undefined : forks.get(url.slice(FORK_PATH_PREFIX.length, end));
+      if (!fork) {
+        for (const listen of own) listen.call(server, request, answer, ...rest);
+        return;
+      }
+      request.url = url.slice(end);
+      answer.once("close", fork.hold());
+      fork.server().then(
+        (found) => found.emit(event, request, answer, ...rest),
+        () => answer.destroy(),
+      );
+    });
+  }
+}

@@ -1,0 +1,21 @@
+import type { Socket } from "node:net";
+import type { ControlPlane } from "../control-plane.js";
+import { type ListeningPort, listenTcp } from "../network/tcp-listener.js";
+import type { ShutdownStack } from "../shutdown-stack.js";
+
+/** Listens for gRPC clients at this port (0: any free port). The gRPC code is loaded with the first connection. Error: the operating system's. */
+export async function listenControlGrpc(plane: ControlPlane, port: number, serving: () => boolean, shutdown: ShutdownStack): Promise<void> {
+  const { common, forkLease: tenancy } = plane;
+  const open = async () => (await import("./grpc/index.js")).createControlGrpcServer(plane, () => serving() && !plane.halted);
+  let control: ReturnType<typeof open> | undefined;
+  const enter = async (socket: Socket): Promise<void> => {
+    if (tenancy) socket.once("close", tenancy.hold());
+    control ??= open();
+    (await control).enter(socket);
+  };
+  const listen = (): Promise<ListeningPort> => listenTcp(common.host, port, enter);
+  const listener = await (port === 0 ? common.ports.take(listen) : listen());
+  shutdown.add(() => listener.close());
+  shutdown.add(async () => (await control)?.stop());
+  plane.controlPort = listener.port;
+}

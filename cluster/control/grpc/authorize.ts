@@ -1,0 +1,56 @@
+import { randomUUID } from "node:crypto";
+import type { IncomingHttpHeaders } from "node:http";
+import { Socket } from "node:net";
+import { forbiddenStatusError } from "../../../server/auth/forbidden.js";
+import { ApiError, unauthorized } from "../../../server/errors.js";
+import type { RequestAudit } from "../../../server/audit/index.js";
+import type { UserInfo } from "../../../server/pipeline/types.js";
+import type { ControlPlane } from "../../control-plane.js";
+
+/** A gRPC call, as the equivalent HTTP request. */
+interface ControlRequest {
+  /** `POST forks` */
+  readonly route: string;
+  readonly query: URLSearchParams;
+  /** `authorization`, `user-agent` */
+  readonly headers: IncomingHttpHeaders;
+  readonly address: string;
+}
+
+/**
+ * Runs the call if the user may make the equivalent HTTP request, and writes it to the audit log. Throws 401, 403, and what `run` throws. Client certificates
+ * are not accepted here, because the gRPC library handles TLS.
+ */
+export async function runAuthorized<T>(
+  { server, externalAudit: wire }: ControlPlane,
+  { route, query, headers, address }: ControlRequest,
+  run: () => T | Promise<T>,
+): Promise<T> {
+  const [method = "", name = ""] = route.split(" ");
+  const [verb, path] = [method.toLowerCase(), `/mockube/${name}`];
+  const { authenticator, services } = server;
+  const recording: RequestAudit | undefined = wire.isEmpty
+    ? undefined
+    : wire.record({
+        auditID: randomUUID(),
+        requestURI: query.size > 0 ? `${path}?${query}` : path,
+        sourceIPs: [address],
+        userAgent: headers["user-agent"] ?? "",
+        about: (user) => ({ attributes: { user: user as UserInfo, verb, path }, version: "" }),
+      });
+  try {
+    const user = await authenticator.request({ headers, socket: new Socket(), note: (key, value) => recording?.annotate(key, value) });
+    if (!user) throw unauthorized();
+    recording?.by(user);
+    const { allowed, reason } = services.authorizer.authorize({ user, verb, path });
+    recording?.authorized(allowed, reason);
+    if (!allowed) throw forbiddenStatusError({ user, verb, path }, reason);
+    const answer = await run();
+    recording?.started(200);
+    return answer;
+  } catch (error) {
+    if (error instanceof ApiError) recording?.answers(error.status, () => JSON.stringify(error.status));
+    recording?.started(error instanceof ApiError ? error.code : 500);
+    throw error;
+  }
+}

@@ -1,0 +1,31 @@
+import { badRequest } from "../../../server/errors.js";
+
+/** The forks of a cluster, which stop with it. Otherwise a failed test that does not stop its fork would keep the process alive. */
+export interface ChildForks {
+  /** Whether the cluster has stopped or is stopping, and accepts no more forks. */
+  readonly isClosed: boolean;
+  /** `stop` ends a fork. */
+  add(stop: () => Promise<void>): void;
+  /** The fork has stopped by itself. */
+  delete(stop: () => Promise<void>): void;
+  /** Stops all forks, and their own forks. */
+  end(): Promise<void>;
+}
+
+export const clusterStoppedError = () => badRequest("this cluster has stopped");
+
+export function createChildForks(): ChildForks {
+  const forks = new Set<() => Promise<void>>();
+  let isClosed = false;
+  return {
+    get isClosed() {
+      return isClosed;
+    },
+    add: (stop) => void forks.add(stop),
+    delete: (stop) => void forks.delete(stop),
+    async end() {
+      isClosed = true;
+      await Promise.all([...forks].map((stop) => stop()));
+    },
+  };
+}

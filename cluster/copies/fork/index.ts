@@ -1,0 +1,119 @@
+/**
+ * An isolated copy of a running cluster. It shares all immutable data with its origin (`cluster/shared-config.ts`), and has a control plane of its own (`cluster/control-plane.ts`). It
+ * listens at once, and its components start when a client writes, waits or looks into a pod, or after a second. They start as those of a cluster that is started again
+ * (`cluster/components/start.ts`), and do not repeat what the origin's have said (`goesOn` in their context).
+ */
+import type { Server } from "node:http";
+import { type ManualClock, manualClock, systemClock } from "../../../client/clock/clock.js";
+import type { Clock } from "../../../client/component/types.js";
+import { startCompaction } from "../../../storage/index.js";
+import { createForkAuditLog } from "../../faults/audit.js";
+import { startComponentsAndDns } from "../../components/start.js";
+import { reconcileApiEndpoints } from "../../components/bootstrap.js";
+import { type Cluster, createClusterHandle, adminConnection } from "../../cluster.js";
+import { listenControlGrpc } from "../../control/grpc-listener.js";
+import type { ForkLease } from "../../control/forks.js";
+import { type ControlPlane, createControlPlane, isManual } from "../../control-plane.js";
+import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
+import { removeFolder } from "../../state/temporary/index.js";
+import { createShutdownStack } from "../../shutdown-stack.js";
+import { openDnsPort, listenForFork } from "./listener.js";
+import { copyPodDataToTemp } from "./folder.js";
+import { clusterStoppedError } from "./child-forks.js";
+
+/** Each copy of a cluster has its own manual clock. Other clocks follow the machine's. */
+const isStoppedClock = (clock: Clock): clock is ManualClock => isManual(clock) && !isSkipping(clock);
+function forkClock(clock: Clock): Clock {
+  if (isStoppedClock(clock)) return manualClock(clock.now());
+  return isSkipping(clock) ? skippingClock(clock.now()) : clock;
+}
+/** When a fork starts without a change: its time passes, so pods end and schedules are due. Most forks in tests have ended before. */
+const AUTO_START_MS = 1000;
+
+export const forkCluster = async (origin: ControlPlane): Promise<Cluster> => (await createFork(origin)).cluster;
+
+export interface Fork {
+  readonly cluster: Cluster;
+  /** The server for its port. */
+  server(): Promise<Server>;
+}
+
+/** `tenancy`: for a fork that a client makes over HTTP or gRPC. Error: the origin has stopped, or stops meanwhile. */
+export async function createFork(origin: ControlPlane, tenancy?: ForkLease): Promise<Fork> {
+  const { common, childForks: offspring } = origin;
+  while (origin.pendingRestore) await origin.pendingRestore;
+  if (offspring.isClosed) throw clusterStoppedError();
+  const shutdown = createShutdownStack();
+  let waking: Promise<void> | undefined;
+  let stopping: Promise<void> | undefined;
+  const stop = (): Promise<void> => (stopping ??= end());
+  // a fork that stops does not start its components any more
+  const wake = (): Promise<void> => (waking ??= stopping ? Promise.resolve() : startForkComponents());
+  // everything is copied in this turn of the event loop, in which nothing can change
+  const store = origin.store.fork();
+  shutdown.add(() => store.close());
+  origin.pods?.flushLogs();
+  const folder = copyPodDataToTemp(origin.folder);
+  shutdown.add(() => removeFolder(folder));
+  const clock = forkClock(origin.clock);
+  let url = "";
+  const audit =
+    origin.audit &&
+    createForkAuditLog(
+      origin.audit,
+      () => clock.now(),
+      () => url,
+    );
+  const plane = createControlPlane(common, { store, clock, folder, seed: origin.random.next(), wake, audit, forkLease: tenancy }, shutdown);
+  offspring.add(stop);
+  shutdown.add(() => offspring.delete(stop));
+  const changes = store.watch({ prefix: "", after: store.revision, onEvents: () => void wake() });
+  const open = listenForFork(plane, shutdown).then(async (listener) => {
+    url = adminConnection(common, listener.port).server;
+    if (common.options.control) await listenControlGrpc(plane, 0, () => true, shutdown);
+    return { ...listener, dnsPort: await openDnsPort(plane, shutdown) };
+  });
+  const alarm = isStoppedClock(plane.clock) ? undefined : systemClock.setTimeout(wake, AUTO_START_MS);
+
+  async function startForkComponents(): Promise<void> {
+    const { clock, context } = plane;
+    const { log, options } = common;
+    changes.stop();
+    systemClock.clearTimeout(alarm);
+    // callers that wait until the fork is idle also wait for this start
+    context.activity.begin();
+    try {
+      const { port } = await open;
+      const compaction = startCompaction(store, { clock, onError: (error) => log.error({ error: String(error) }, "compaction failed") });
+      shutdown.add(() => compaction.stop());
+      const { server, client } = plane;
+      await Promise.all([server.start("made"), reconcileApiEndpoints(client, { apiPort: port })]);
+      await startComponentsAndDns(plane, options.dnsPort === false ? false : 0, shutdown);
+    } catch (error) {
+      plane.halted = error as Error;
+      log.error({ error: String(error) }, "not all of a fork has begun");
+    } finally {
+      context.activity.end();
+    }
+  }
+
+  async function end(): Promise<void> {
+    changes.stop();
+    systemClock.clearTimeout(alarm);
+    await plane.childForks.end();
+    await open.catch(() => {});
+    await waking;
+    await shutdown.unwind();
+  }
+
+  try {
+    const { port, dnsPort, server } = await open;
+    if (stopping) throw clusterStoppedError();
+    // if the origin has unfinished work, the fork has the same
+    if (origin.context.activity.busy) void wake();
+    return { server, cluster: createClusterHandle(plane, { port, dnsPort, made: false, context: undefined, stop }) };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}

@@ -1,0 +1,60 @@
+import type { Server } from "node:http";
+import type { Socket } from "node:net";
+import { routeForkRequests } from "../../control/fork-paths.js";
+import type { ControlPlane } from "../../control-plane.js";
+import { httpServerOptions } from "../../http-server.js";
+import { isSkipping } from "../../time/skipping/clock.js";
+import { listenTcp } from "../../network/tcp-listener.js";
+import type { ShutdownStack } from "../../shutdown-stack.js";
+
+interface ForkPort {
+  readonly port: number;
+  /** The server for the connections. */
+  server(): Promise<Server>;
+}
+
+/**
+ * Opens a port for a fork. The server behind it is made with the first connection, because most forks are used only from within the process. Error: the
+ * operating system's.
+ */
+export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack): Promise<ForkPort> {
+  const { common, clock, server, forkLease: tenancy } = plane;
+  let port = 0;
+  let guest: ReturnType<typeof server.guest> | undefined;
+  const open = async (): ReturnType<typeof server.guest> => {
+    const ready = (): boolean => true;
+    const made = await server.guest(httpServerOptions(plane, () => port, ready));
+    if (isSkipping(clock)) clock.guests.observe(made.server, ready);
+    routeForkRequests(made.server, plane);
+    // an open connection keeps the fork alive, even if the client is silent for long
+    if (tenancy) made.server.keepAliveTimeout = 0;
+    return made;
+  };
+  const guestServer = async (): Promise<Server> => {
+    guest ??= open();
+    return (await guest).server;
+  };
+  const enter = async (socket: Socket): Promise<void> => {
+    if (tenancy) socket.once("close", tenancy.hold());
+    common.entrance().accept(socket, await guestServer());
+  };
+  const listener = await common.ports.take(() => listenTcp(common.host, 0, enter));
+  port = listener.port;
+  plane.apiListener = { port, enter: async (connection) => common.entrance().acceptInProcess(connection, await guestServer()) };
+  shutdown.add(() => listener.close());
+  shutdown.add(async () => (await guest)?.closeStreams());
+  return { port, server: guestServer };
+}
+
+/** Opens a DNS port for a fork whose DNS has not started: the first query starts it. Undefined if DNS is off. */
+export async function openDnsPort(plane: ControlPlane, shutdown: ShutdownStack): Promise<number | undefined> {
+  const { host, options } = plane.common;
+  if (options.dnsPort === false) return undefined;
+  const { listen } = await import("../../../dns/responder.js");
+  const sockets = await listen(host, 0, async (...query) => {
+    await plane.wake?.();
+    return plane.dns?.exchange(...query);
+  });
+  shutdown.add(() => sockets.stop());
+  return sockets.port;
+}

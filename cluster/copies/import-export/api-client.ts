@@ -1,0 +1,60 @@
+import { jsonText } from "../../../api/machinery/exact.js";
+import { parseJson } from "../../../server/codec/json.js";
+import type { ServerAccess } from "../../../client/kubeconfig/server-access.js";
+import { createTransport } from "../../../client/remote/transport.js";
+import { createLimiter } from "../../../client/limiter.js";
+
+/** An API server from which objects are exported or to which they are imported: mockube's or any other. */
+export interface JsonApiClient {
+  readonly url: string;
+  /** The answer to a GET. Throws `Refused`, or the system's error if no server answers. */
+  get(path: string): Promise<ApiDocument>;
+  send(method: "POST" | "PATCH" | "PUT", path: string, body: object, type?: string): Promise<ApiDocument>;
+  close(): void;
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: documents of the wire are looked into, not typed
+export type ApiDocument = any;
+
+/** The server refused the request, with this message. */
+export class ApiResponseError extends Error {
+  constructor(
+    readonly code: number,
+    message: string,
+    readonly reason = "",
+  ) {
+    super(message);
+  }
+}
+
+/** The number of parallel requests. More could disturb other users of the server. */
+const CONCURRENCY = 6;
+/** Slightly longer than kube-apiserver's own limit of a minute. */
+const TIMEOUT_MS = 70_000;
+
+export function createJsonApiClient(access: ServerAccess): JsonApiClient {
+  const server = createTransport(access);
+  const inTurn = createLimiter(CONCURRENCY);
+  const ask = async (method: string, path: string, body?: string, type?: string): Promise<ApiDocument> => {
+    const headers = { accept: "application/json", ...(type && { "content-type": type }) };
+    const response = await server.request(method, path, { headers, body, timeoutMs: TIMEOUT_MS });
+    const chunks: Buffer[] = [];
+    for await (const chunk of response) chunks.push(chunk);
+    const text = Buffer.concat(chunks).toString();
+    const { statusCode: code = 0 } = response;
+    let answer: ApiDocument;
+    try {
+      answer = parseJson(text);
+    } catch {
+      throw new ApiResponseError(code, text.trim().slice(0, 200) || `the server answers ${code}`);
+    }
+    if (code >= 300) throw new ApiResponseError(code, answer?.message ?? text, answer?.reason);
+    return answer;
+  };
+  return {
+    url: access.url,
+    get: (path) => inTurn(() => ask("GET", path)),
+    send: (method, path, body, type = "application/json") => inTurn(() => ask(method, path, jsonText(body).text, type)),
+    close: () => server.close(),
+  };
+}

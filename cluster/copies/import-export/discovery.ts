@@ -1,0 +1,94 @@
+import { groupOf } from "../../../api/kinds/kind.js";
+import type { ApiDocument, JsonApiClient } from "./api-client.js";
+
+/** A resource from the API server's discovery. */
+export interface ResourceDescription {
+  /** `apps/v1`, or `v1`. */
+  readonly apiVersion: string;
+  readonly kind: string;
+  /** The plural name. */
+  readonly name: string;
+  readonly namespaced: boolean;
+  readonly verbs: readonly string[];
+  readonly hasStatus: boolean;
+}
+
+/** A resource or group that could not be read, and why. */
+export interface ReadFailure {
+  readonly what: string;
+  readonly why: string;
+}
+
+/** The name of a resource in all its versions: `statefulsets.apps`, `pods`. */
+export const qualifiedResourceName = ({ name, apiVersion }: Pick<ResourceDescription, "name" | "apiVersion">): string => {
+  const group = groupOf(apiVersion);
+  return group ? `${name}.${group}` : name;
+};
+
+const groupVersionPath = (apiVersion: string): string => (apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`);
+
+/** The path of a resource's objects in one namespace, or in all with "". */
+export const collectionPath = ({ apiVersion, name }: ResourceDescription, namespace = ""): string =>
+  `${groupVersionPath(apiVersion)}${namespace && `/namespaces/${encodeURIComponent(namespace)}`}/${name}`;
+
+/** The resources of one group version; empty if the server does not have it. */
+export async function discoverResources(wire: Pick<JsonApiClient, "get">, apiVersion: string): Promise<ResourceDescription[]> {
+  const { resources = [] } = await wire.get(groupVersionPath(apiVersion));
+  return resources
+    .filter(({ name }: ApiDocument) => !name.includes("/"))
+    .map(({ name, kind, namespaced, verbs }: ApiDocument) => {
+      const hasStatus = resources.some((other: ApiDocument) => other.name === `${name}/status`);
+      return { apiVersion, kind, name, namespaced, verbs, hasStatus };
+    });
+}
+
+/**
+ * All resources in the order of discovery, each in the version that the server prefers. Groups that cannot be read, for example because their API server is
+ * down, are in `unread`.
+ */
+export async function discoverPreferredResources(wire: JsonApiClient): Promise<{ readonly resources: readonly ResourceDescription[]; readonly unread: readonly ReadFailure[] }> {
+  const { groups } = await wire.get("/apis");
+  const unread: ReadFailure[] = [];
+  const found = await Promise.all(
+    [["v1"], ...groups.map(groupVersions)].map(async (versions: readonly string[]) => {
+      const seen = new Map<string, ResourceDescription>();
+      for (const version of versions) {
+        const resources = await discoverResources(wire, version).catch((error: Error) => {
+          unread.push({ what: version, why: error.message });
+          return [];
+        });
+        // a resource that is missing in the preferred version is taken from another one
+        for (const resource of resources) if (!seen.has(resource.name)) seen.set(resource.name, resource);
+      }
+      return [...seen.values()];
+    }),
+  );
+  return { resources: found.flat(), unread };
+}
+
+/** The versions of a group, with the preferred one first. */
+const groupVersions = ({ preferredVersion, versions }: ApiDocument): string[] => [
+  ...new Set<string>([preferredVersion, ...versions].map(({ groupVersion }: ApiDocument) => groupVersion)),
+];
+
+const PAGE_SIZE = 500;
+
+/** All objects of a resource, read page by page, with their apiVersion and kind. */
+export async function listAllObjects(wire: JsonApiClient, resource: ResourceDescription, namespace = ""): Promise<ApiDocument[]> {
+  const path = collectionPath(resource, namespace);
+  const found: ApiDocument[] = [];
+  let next = "";
+  do {
+    const page = await wire.get(`${path}?limit=${PAGE_SIZE}${next && `&continue=${encodeURIComponent(next)}`}`).catch((error) => {
+      // the continue token has expired, so all objects are read in one request, as in client-go's pager
+      if (next && error.code === 410) return undefined;
+      throw error;
+    });
+    if (!page) return (await wire.get(path)).items.map((item: ApiDocument) => withTypeMeta(item, resource));
+    found.push(...(page.items ?? []).map((item: ApiDocument) => withTypeMeta(item, resource)));
+    next = page.metadata?.continue ?? "";
+  } while (next);
+  return found;
+}
+
+const withTypeMeta = (item: ApiDocument, { apiVersion, kind }: ResourceDescription): ApiDocument => ({ ...item, apiVersion, kind });

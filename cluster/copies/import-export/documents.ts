@@ -1,0 +1,99 @@
+/** Splits the text of a file into YAML or JSON documents, and parses them. Source: apimachinery pkg/util/yaml YAMLReader, YAMLOrJSONDecoder. */
+import { type ExactJson, toPlainJson } from "../../../server/codec/json.js";
+import { yamlToJson } from "../../../server/codec/yaml.js";
+import { LinesError } from "../../../api/kinds/text.js";
+import { readTextFile } from "../../options/text-file.js";
+
+export interface SourceDocument {
+  readonly text: string;
+  /** The number of its first line in the file, counted from 1. */
+  readonly line: number;
+}
+
+/** Begins or ends a document, even inside a block scalar. kubectl drops the text between `...` and the next `---`; here it is another document. */
+const MARKER = /^(?:---(?=[\s#]|$)|\.\.\.(?=\s|$))/;
+/** A blank line, a comment or a directive. */
+const NO_CONTENT = /^\s*(?:#|$)|^%/;
+
+/** Empty documents are omitted. As in kubectl, every line ends with a newline, including the last one of the file: block scalars keep it. */
+export function splitDocuments(text: string): SourceDocument[] {
+  const documents: { lines: string[]; line: number }[] = [];
+  let lines: string[] | undefined;
+  for (const [i, whole] of text.replace(/\r\n?/g, "\n").replace(/\n$/, "").split("\n").entries()) {
+    const isMarker = MARKER.test(whole);
+    if (isMarker) lines = undefined;
+    const line = isMarker ? whole.slice(3).trimStart() : whole;
+    if (!lines && !NO_CONTENT.test(line)) {
+      lines = [];
+      documents.push({ lines, line: i + 1 });
+    }
+    lines?.push(line);
+  }
+  return documents.flatMap(({ lines, line }) => splitJsonStream({ text: `${lines.join("\n")}\n`, line }));
+}
+
+/** Braces, and the strings and comments in which braces do not count. */
+const TOKEN = /[{}]|"[^"\\]*(?:\\.[^"\\]*)*"?|(?<=[\s,[{'])'[^']*'|(?<=\s)#.*/g;
+
+/** JSON objects can follow each other without a separator. */
+function splitJsonStream(document: SourceDocument): SourceDocument[] {
+  const { text } = document;
+  if (!/^\s*\{/.test(text)) return [document];
+  const objects: SourceDocument[] = [];
+  const gap = /\s*(?=\{)/y;
+  let { line } = document;
+  let start = text.indexOf("{");
+  let depth = 0;
+  for (const { 0: token, index } of text.matchAll(TOKEN)) {
+    if (token === "{") depth++;
+    if (token !== "}" || --depth > 0) continue;
+    gap.lastIndex = index + 1;
+    if (!gap.test(text)) break;
+    const object = text.slice(start, gap.lastIndex);
+    objects.push({ text: object, line });
+    line += object.split("\n").length - 1;
+    start = gap.lastIndex;
+  }
+  return [...objects, { text: text.slice(start), line }];
+}
+
+/** The text with as many lines before it as in its file, so that a parser's errors have the file's line numbers. */
+const padToSourceLine = ({ text, line }: SourceDocument): string => "\n".repeat(line - 1) + text;
+
+const describeTrailingText = (source: string, line: number): string =>
+  `${source}, line ${line}: unexpected text after the end of the document. Check the indentation, or separate documents with ---`;
+const describeSecondDocument = (source: string, { line }: SourceDocument): string =>
+  `${source}, line ${line}: a second document begins here, but this file may contain only one`;
+
+/** Throws an error with `source` and the line for invalid YAML, duplicate keys, and text that a YAML parser would ignore. */
+export async function parseDocument(document: SourceDocument, source: string): Promise<unknown> {
+  const read = await yamlToJson(document.text).catch(() => undefined);
+  if (!read || read.duplicates.length > 0) {
+    const { duplicates } = await yamlToJson(padToSourceLine(document)).catch((error: Error) => {
+      throw new Error(`${source}: ${error.message}`);
+    });
+    throw new LinesError(duplicates.map((duplicate) => `${source}: yaml: ${duplicate}`));
+  }
+  if (read.trailingLine !== undefined) throw new Error(describeTrailingText(source, document.line + read.trailingLine));
+  return toPlainJson(read.value as ExactJson);
+}
+
+/** The value of a file with a single YAML or JSON document; null if it is empty. */
+export async function readYamlFile(file: string): Promise<unknown> {
+  const [document, second] = splitDocuments(await readTextFile(file));
+  if (second) throw new Error(describeSecondDocument(file, second));
+  return document ? parseDocument(document, file) : null;
+}
+
+/**
+ * The text of a file's first document, for a decoder that reports syntax errors itself. kube-apiserver accepts configuration files with more text after that
+ * document, so the caller decides in `onIgnored` whether this is an error.
+ */
+export async function readYamlText(file: string, onIgnored: (message: string) => void): Promise<string> {
+  const [document, second] = splitDocuments(await readTextFile(file));
+  if (!document) return "";
+  const read = await yamlToJson(document.text).catch(() => undefined);
+  if (read?.trailingLine !== undefined) onIgnored(describeTrailingText(file, document.line + read.trailingLine));
+  if (second) onIgnored(describeSecondDocument(file, second));
+  return padToSourceLine(document);
+}

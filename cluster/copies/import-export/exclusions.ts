@@ -1,0 +1,94 @@
+import { DEFAULT_COREFILE, defaultCorefile } from "../../../dns/corefile/default.js";
+import { groupOf } from "../../../api/kinds/kind.js";
+import { METRICS_API, METRICS_READER } from "../../../api/kinds/metrics/index.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { isBuiltIn } from "./groups.js";
+
+/** What is known of the other objects in the cluster. */
+export interface ClusterLookup {
+  /** Whether an object with this uid exists. */
+  isThere(uid: string): boolean;
+  /** Whether a Service of this name selects pods. */
+  selects(namespace: string, service: string): boolean;
+}
+
+/** Records of the cluster itself: events, leases, attachments and the like. */
+const TRANSIENT_KINDS: ReadonlySet<string> = new Set([
+  "/Event",
+  "apps/ControllerRevision",
+  "certificates.k8s.io/CertificateSigningRequest",
+  "coordination.k8s.io/Lease",
+  "coordination.k8s.io/LeaseCandidate",
+  "events.k8s.io/Event",
+  "internal.apiserver.k8s.io/StorageVersion",
+  "networking.k8s.io/IPAddress",
+  "resource.k8s.io/ResourceSlice",
+  "storage.k8s.io/CSINode",
+  "storage.k8s.io/CSIStorageCapacity",
+  "storage.k8s.io/VolumeAttachment",
+]);
+
+/** Objects that every cluster has, by kind. */
+const SYSTEM_OBJECTS: Readonly<Record<string, (object: KubeObject) => boolean>> = {
+  "/ConfigMap": ({ metadata: { name, namespace }, data }) =>
+    name === "kube-root-ca.crt" ||
+    (namespace === "kube-system" &&
+      (["extension-apiserver-authentication", "kube-apiserver-legacy-service-account-token-tracking"].includes(name ?? "") ||
+        (name === "coredns" && data?.Corefile === defaultCorefile(DEFAULT_COREFILE)))),
+  "/Service": ({ metadata: { name, namespace } }) => ["default/kubernetes", "kube-system/kube-dns"].includes(`${namespace}/${name}`),
+  "apiregistration.k8s.io/APIService": ({ metadata, spec }) =>
+    metadata.labels?.["kube-aggregator.kubernetes.io/automanaged"] !== undefined || (metadata.name === METRICS_API && !spec?.service),
+  "flowcontrol.apiserver.k8s.io/FlowSchema": isAutoUpdated,
+  "flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration": isAutoUpdated,
+  "networking.k8s.io/ServiceCIDR": ({ metadata }) => metadata.name === "kubernetes",
+  "rbac.authorization.k8s.io/ClusterRole": ({ metadata }) => metadata.name === METRICS_READER,
+  "scheduling.k8s.io/PriorityClass": ({ metadata }) => (metadata.name ?? "").startsWith("system-"),
+};
+
+function isAutoUpdated({ metadata }: KubeObject): boolean {
+  return metadata.annotations?.["apf.kubernetes.io/autoupdate-spec"] === "true";
+}
+
+/** Default roles, which the server restores at each start. A user who changes one turns that off with an annotation. */
+const isBootstrapPolicy = ({ metadata: { labels, annotations } }: KubeObject): boolean =>
+  labels?.["kubernetes.io/bootstrapping"] === "rbac-defaults" && annotations?.["rbac.authorization.kubernetes.io/autoupdate"] !== "false";
+
+/** Whether one of Kubernetes' controllers made the object from another one, and would make it again. */
+function isControllerGenerated({ apiVersion, kind, metadata }: KubeObject, { isThere, selects }: ClusterLookup): boolean {
+  const { name = "", namespace = "", labels = {}, ownerReferences = [] } = metadata;
+  const group = groupOf(apiVersion);
+  if (kind === "Endpoints" && group === "")
+    return labels["endpoints.kubernetes.io/managed-by"] !== undefined || `${namespace}/${name}` === "default/kubernetes" || selects(namespace, name);
+  if (kind === "EndpointSlice" && group === "discovery.k8s.io")
+    return /^endpointslice(mirroring)?-controller\.k8s\.io$/.test(labels["endpointslice.kubernetes.io/managed-by"] ?? "") || name === "kubernetes";
+  // the claims of a StatefulSet contain data, so they are exported although they have an owner
+  return ownerReferences.some(
+    (owner) =>
+      owner.controller === true && isBuiltIn(owner.apiVersion) && isThere(owner.uid) && !(kind === "PersistentVolumeClaim" && owner.kind === "StatefulSet"),
+  );
+}
+
+/** Whether all objects of a kind are such records, so that it need not be read. */
+export const isTransientKind = ({ apiVersion, kind }: Pick<KubeObject, "apiVersion" | "kind">): boolean => TRANSIENT_KINDS.has(`${groupOf(apiVersion)}/${kind}`);
+
+/** Whether a new cluster would have the object anyway, or would make it from others. */
+export function isExcludedFromExport(object: KubeObject, surroundings: ClusterLookup): boolean {
+  const key = `${groupOf(object.apiVersion)}/${object.kind}`;
+  return (
+    isTransientKind(object) ||
+    SYSTEM_OBJECTS[key]?.(object) === true ||
+    isBootstrapPolicy(object) ||
+    isControllerGenerated(object, surroundings) ||
+    // pods that have finished
+    (key === "/Pod" && ["Succeeded", "Failed"].includes(object.status?.phase))
+  );
+}
+
+const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
+
+/** Whether a portable object contains only its name: the first namespaces, and the default service account of each namespace. */
+export function isEmptyDefaultObject({ apiVersion, kind, metadata, ...content }: KubeObject): boolean {
+  const { name = "", namespace: _, ...more } = metadata;
+  const isUsual = apiVersion === "v1" && ((kind === "Namespace" && SYSTEM_NAMESPACES.includes(name)) || (kind === "ServiceAccount" && name === "default"));
+  return isUsual && Object.keys(more).length === 0 && Object.keys(content).length === 0;
+}

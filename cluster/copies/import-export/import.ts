@@ -1,0 +1,205 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { groupOf } from "../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { objectIdentity, sortByInstallOrder, isCrd } from "./order.js";
+import { isJobFinished, isSystemFinalizer, portableStatus, toPortable } from "./portable.js";
+import type { ManifestObject } from "./read.js";
+import { collectionPath, type ResourceDescription, discoverResources } from "./discovery.js";
+import { ApiResponseError, type JsonApiClient } from "./api-client.js";
+
+export interface ImportOptions {
+  /** The namespace for objects that name none; default `default`. */
+  readonly namespace?: string;
+}
+
+export interface ImportResult {
+  readonly created: number;
+  /** Existing objects that were changed to match the files. */
+  readonly changed: number;
+  /** Existing objects that already matched the files. */
+  readonly unchanged: number;
+  /** Namespaces that objects name, but no file defines. */
+  readonly namespaces: readonly string[];
+  /** The errors of the server, each with the place of its object. The other objects were imported. */
+  readonly refused: readonly string[];
+}
+
+/** How long to wait until objects can use a new definition or namespace, in milliseconds. */
+const READY_TIMEOUT_MS = 10_000;
+const RETRY_DELAY_MS = 20;
+/** After this time no controller is expected to make the namespace's service account. */
+const SERVICE_ACCOUNT_TIMEOUT_MS = 1_000;
+
+/**
+ * Imports objects into a running cluster, in an order in which they can be created. Existing objects are changed to match the files; fields that the files do
+ * not name stay. Misspelt fields are errors.
+ */
+export async function importInto(wire: JsonApiClient, found: readonly ManifestObject[], { namespace = "default" }: ImportOptions = {}): Promise<ImportResult> {
+  const uids = new Set(found.map(({ object }) => object.metadata.uid).filter(Boolean));
+  // an object that `kubectl get -o yaml` saved still has fields of its old cluster
+  const items = found.map((item) => ({ ...item, object: item.object.metadata.uid ? toPortable(item.object, (uid) => uids.has(uid)) : item.object }));
+  const into = new Importer(wire, namespace, new Set(items.filter(({ object }) => isCrd(object)).map(({ object }) => object.spec?.group)));
+  const refused: string[] = [];
+  for (const { object, source } of sortByInstallOrder(items)) {
+    try {
+      await into.importObject(object);
+    } catch (error) {
+      if (!(error instanceof ApiResponseError)) throw error;
+      refused.push(`${source}: ${object.kind} ${object.metadata.name ?? object.metadata.generateName}: ${error.message}`);
+    }
+  }
+  return { created: into.created, changed: into.changed, unchanged: into.unchanged, namespaces: into.namespaces, refused };
+}
+
+class Importer {
+  created = 0;
+  changed = 0;
+  unchanged = 0;
+  readonly namespaces: string[] = [];
+  readonly #versions = new Map<string, readonly ResourceDescription[]>();
+  readonly #known = new Set<string>();
+  /** The uids of imported objects by kind and place, for references to owners. */
+  readonly #uids = new Map<string, string>();
+
+  constructor(
+    readonly wire: JsonApiClient,
+    readonly namespace: string,
+    /** API groups that the files define. */
+    readonly defined: ReadonlySet<string>,
+  ) {}
+
+  async importObject(given: KubeObject): Promise<void> {
+    const resource = await this.#resourceOf(given);
+    const namespace = resource.namespaced ? (given.metadata.namespace ?? this.namespace) : "";
+    if (namespace) await this.#ensureNamespace(namespace);
+    const ownerReferences = await this.#owners(given, namespace);
+    const object: KubeObject = { ...given, metadata: { ...given.metadata, ...(ownerReferences && { ownerReferences }) } };
+    // a Node is created with its status; other kinds may need a separate request for it
+    const isApart = resource.hasStatus && resource.name !== "nodes";
+    const status = isApart ? portableStatus(given) : undefined;
+    if (isApart) delete object.status;
+    // a finished Job must not start again before its status is set
+    const isHeld = resource.apiVersion === "batch/v1" && isJobFinished(status) && object.spec.suspend !== true;
+    const made = await this.#write(resource, namespace, isHeld ? { ...object, spec: { ...object.spec, suspend: true } } : object);
+    this.#uids.set(objectIdentity(object, namespace), made.metadata.uid ?? "");
+    if (resource.name === "namespaces") this.#known.add(made.metadata.name ?? "");
+    const at = `${collectionPath(resource, namespace)}/${encodeURIComponent(made.metadata.name ?? "")}`;
+    if (status) await this.wire.send("PATCH", `${at}/status`, { status }, MERGE);
+    if (isHeld) await this.wire.send("PATCH", at, { spec: { suspend: object.spec.suspend ?? false } }, MERGE);
+  }
+
+  async #write(resource: ResourceDescription, namespace: string, object: KubeObject): Promise<KubeObject> {
+    const path = collectionPath(resource, namespace);
+    const deadline = performance.now() + READY_TIMEOUT_MS;
+    for (;;) {
+      try {
+        const made = await this.wire.send("POST", `${path}?${QUERY}`, object);
+        this.created++;
+        return made;
+      } catch (error) {
+        if (!(error instanceof ApiResponseError)) throw error;
+        // an existing Service holds its ports, so that the server refuses another one for its ports before it checks the name
+        const there = object.metadata.name && [409, 422].includes(error.code) ? await this.#get(resource, namespace, object.metadata.name) : undefined;
+        if (there) return this.#change(`${path}/${encodeURIComponent(object.metadata.name ?? "")}`, there, object);
+        // the service account of a new namespace, and the resource of a new definition, appear a moment later
+        const lacksAccount = error.code === 403 && /serviceaccount "default" not found/.test(error.message);
+        const isEarly = lacksAccount || (error.code === 404 && this.defined.has(groupOf(resource.apiVersion)));
+        if (!isEarly || performance.now() > deadline) throw error;
+        if (lacksAccount && performance.now() > deadline - READY_TIMEOUT_MS + SERVICE_ACCOUNT_TIMEOUT_MS) await this.#makeAccount(namespace);
+        await sleep(RETRY_DELAY_MS);
+      }
+    }
+  }
+
+  /** Makes the service account if no controller does. */
+  async #makeAccount(namespace: string): Promise<void> {
+    const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default", namespace } };
+    await this.wire.send("POST", `/api/v1/namespaces/${encodeURIComponent(namespace)}/serviceaccounts?${QUERY}`, account).catch(ignoreAlreadyExists);
+  }
+
+  async #change(at: string, there: KubeObject, given: KubeObject): Promise<KubeObject> {
+    const object = withFinalizersOf(there, given);
+    if (isSubset({ ...object, metadata: { ...object.metadata, namespace: there.metadata.namespace } }, there)) {
+      this.unchanged++;
+      return there;
+    }
+    // admission adds items to lists of a Pod, and a merge patch would remove them, which is forbidden
+    const type = object.kind === "Pod" && object.apiVersion === "v1" ? "application/strategic-merge-patch+json" : MERGE;
+    const changed = await this.wire.send("PATCH", `${at}?${QUERY}`, object, type);
+    this.changed++;
+    return changed;
+  }
+
+  #get(resource: ResourceDescription, namespace: string, name: string): Promise<KubeObject | undefined> {
+    return this.wire.get(`${collectionPath(resource, resource.namespaced ? namespace : "")}/${encodeURIComponent(name)}`).catch(ignoreNotFound);
+  }
+
+  async #resourceOf({ apiVersion = "", kind }: KubeObject): Promise<ResourceDescription> {
+    const deadline = performance.now() + READY_TIMEOUT_MS;
+    for (;;) {
+      const resources = this.#versions.get(apiVersion) ?? (await discoverResources(this.wire, apiVersion).catch(ignoreNotFound)) ?? [];
+      const found = resources.find((resource) => resource.kind === kind);
+      if (found) {
+        this.#versions.set(apiVersion, resources);
+        return found;
+      }
+      this.#versions.delete(apiVersion);
+      if (!this.defined.has(groupOf(apiVersion)) || performance.now() > deadline)
+        throw new ApiResponseError(404, `no matches for kind "${kind}" in version "${apiVersion}": the cluster does not know it, and no file defines it`);
+      await sleep(RETRY_DELAY_MS);
+    }
+  }
+
+  async #ensureNamespace(name: string): Promise<void> {
+    if (this.#known.has(name)) return;
+    const made = await this.wire.send("POST", `/api/v1/namespaces?${QUERY}`, { apiVersion: "v1", kind: "Namespace", metadata: { name } }).catch(ignoreAlreadyExists);
+    if (made) this.namespaces.push(name);
+    this.#known.add(name);
+  }
+
+  /** Owners with their uids in this cluster. Owners that do not exist here are left out, because the garbage collector would delete the object. */
+  async #owners({ metadata }: KubeObject, namespace: string): Promise<KubeObject["metadata"]["ownerReferences"]> {
+    if (!metadata.ownerReferences) return undefined;
+    const found = await Promise.all(
+      metadata.ownerReferences.map(async (owner) => {
+        const uid = owner.uid || (await this.#uidOf(owner, namespace));
+        return uid ? [{ ...owner, uid }] : [];
+      }),
+    );
+    return found.flat();
+  }
+
+  async #uidOf(owner: { apiVersion: string; kind: string; name: string }, namespace: string): Promise<string | undefined> {
+    const as = { ...owner, metadata: { name: owner.name } };
+    const known = this.#uids.get(objectIdentity(as, namespace)) ?? this.#uids.get(objectIdentity(as, ""));
+    if (known) return known;
+    const resource = (await discoverResources(this.wire, owner.apiVersion).catch(ignoreNotFound))?.find(({ kind }) => kind === owner.kind);
+    const there = resource && (await this.#get(resource, namespace, owner.name));
+    return there?.metadata.uid;
+  }
+}
+
+const MERGE = "application/merge-patch+json";
+const QUERY = "fieldValidation=Strict&fieldManager=mockube-import";
+
+function ignoreNotFound(error: unknown): undefined {
+  if (!(error instanceof ApiResponseError) || error.code !== 404) throw error;
+}
+
+function ignoreAlreadyExists(error: unknown): undefined {
+  if (!(error instanceof ApiResponseError) || error.reason !== "AlreadyExists") throw error;
+}
+
+/** Keeps the finalizers that the cluster has given to the object, because files do not contain them. */
+function withFinalizersOf({ metadata: { finalizers: old = [] } }: KubeObject, object: KubeObject): KubeObject {
+  const { finalizers } = object.metadata;
+  if (!finalizers) return object;
+  const kept = old.filter((name) => finalizers.includes(name) || isSystemFinalizer(name));
+  return { ...object, metadata: { ...object.metadata, finalizers: [...kept, ...finalizers.filter((name) => !old.includes(name))] } };
+}
+
+function isSubset(part: unknown, whole: unknown): boolean {
+  if (typeof part !== "object" || part === null || typeof whole !== "object" || whole === null) return part === whole || part === undefined;
+  if (Array.isArray(part)) return Array.isArray(whole) && part.length === whole.length && part.every((item, i) => isSubset(item, whole[i]));
+  return Object.entries(part).every(([key, item]) => isSubset(item, (whole as Record<string, unknown>)[key]));
+}

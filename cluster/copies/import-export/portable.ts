@@ -1,0 +1,153 @@
+import { cloneJson } from "../../../api/machinery/exact.js";
+import { groupOf } from "../../../api/kinds/kind.js";
+import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
+import { REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
+import { isBuiltIn } from "./groups.js";
+
+/**
+ * An object without the fields that belong to its cluster: another cluster would set them itself, or refuse them. `isThere` says by uid which objects are in
+ * the same cluster. The status stays if no component would write it again.
+ */
+export function toPortable(given: KubeObject, isThere: (uid: string) => boolean): KubeObject {
+  const object = cloneJson(given);
+  const key = `${groupOf(object.apiVersion)}/${object.kind}`;
+  const { metadata } = object;
+  const { labels = {}, annotations = {}, finalizers = [], ownerReferences = [] } = metadata;
+  object.metadata = omitEmpty({
+    name: metadata.name,
+    namespace: metadata.namespace,
+    labels: without(labels, LABELS[key] ?? []),
+    annotations: without(annotations, ANNOTATIONS),
+    finalizers: finalizers.filter((name) => !isSystemFinalizer(name)),
+    ownerReferences: ownerReferences.filter(({ kind }) => !(key === CLAIM && kind === "StatefulSet")).map(withoutUid),
+  });
+  SANITIZERS[key]?.(object, isThere);
+  object.status = portableStatus(object);
+  if (isEmpty(object.status)) delete object.status;
+  return object;
+}
+
+const CLAIM = "/PersistentVolumeClaim";
+
+/** Owners are identified by name, because they get another uid. */
+const withoutUid = ({ uid: _, ...owner }: OwnerReference): OwnerReference => owner as OwnerReference;
+
+const isEmpty = (value: unknown): boolean => value === undefined || (typeof value === "object" && value !== null && Object.keys(value).length === 0);
+const omitEmpty = <T extends object>(value: T): T => Object.fromEntries(Object.entries(value).filter(([, item]) => !isEmpty(item))) as T;
+const without = (map: Readonly<Record<string, string>>, keys: readonly string[]): Record<string, string> =>
+  Object.fromEntries(Object.entries(map).filter(([key]) => !keys.includes(key)));
+
+/** Annotations of controllers, and of kubectl, which writes its own again. */
+const ANNOTATIONS = [
+  "batch.kubernetes.io/job-tracking",
+  "control-plane.alpha.kubernetes.io/leader",
+  "csi.volume.kubernetes.io/nodeid",
+  "deployment.kubernetes.io/desired-replicas",
+  "deployment.kubernetes.io/max-replicas",
+  "deployment.kubernetes.io/revision",
+  "deprecated.daemonset.template.generation",
+  "endpoints.kubernetes.io/last-change-trigger-time",
+  "kubectl.kubernetes.io/last-applied-configuration",
+  "kubernetes.io/service-account.uid",
+  "node.alpha.kubernetes.io/ttl",
+  "pv.kubernetes.io/bind-completed",
+  "pv.kubernetes.io/bound-by-controller",
+  "pv.kubernetes.io/migrated-to",
+  "volume.beta.kubernetes.io/storage-provisioner",
+  "volume.kubernetes.io/selected-node",
+  "volume.kubernetes.io/storage-provisioner",
+];
+const FINALIZERS: ReadonlySet<string> = new Set([
+  "batch.kubernetes.io/job-tracking",
+  "customresourcecleanup.apiextensions.k8s.io",
+  "kubernetes.io/pv-protection",
+  "kubernetes.io/pvc-protection",
+  "kubernetes.io/vac-protection",
+  "service.kubernetes.io/load-balancer-cleanup",
+]);
+/** Whether the cluster itself adds this finalizer to objects. */
+export const isSystemFinalizer = (name: string): boolean => FINALIZERS.has(name) || name.startsWith("external-attacher/");
+
+const JOB_LABELS = ["batch.kubernetes.io/controller-uid", "batch.kubernetes.io/job-name", "controller-uid", "job-name"];
+const LABELS: Readonly<Record<string, readonly string[]>> = {
+  "/Namespace": ["kubernetes.io/metadata.name"],
+  "batch/Job": JOB_LABELS,
+  // copied from the node
+  "/Pod": [REGION, ZONE],
+};
+
+/** Removes the fields outside of metadata that the server and its controllers set, by kind. */
+const SANITIZERS: Readonly<Record<string, (object: KubeObject, isThere: (uid: string) => boolean) => void>> = {
+  "/Namespace": (object) => {
+    delete object.spec;
+  },
+  "/Node": ({ spec }) => {
+    // taints for the state of the node, which the node controller sets again
+    const taints = (spec.taints ?? []).filter(({ key }: { key: string }) => !key.startsWith("node.kubernetes.io/"));
+    if (taints.length > 0) spec.taints = taints;
+    else delete spec.taints;
+  },
+  "/PersistentVolume": ({ spec }, isThere) => {
+    // the claim gets a new uid and finds its volume by name. The uid of a deleted claim stays, so that no other claim takes the volume
+    const claim = spec.claimRef;
+    if (claim && isThere(claim.uid)) spec.claimRef = { apiVersion: claim.apiVersion, kind: claim.kind, namespace: claim.namespace, name: claim.name };
+    else if (claim) delete claim.resourceVersion;
+  },
+  "/Pod": ({ spec }) => {
+    delete spec.nodeName;
+    const isToken = ({ name }: { name: string }): boolean => /^kube-api-access-[a-z0-9]{5}$/.test(name);
+    filterList(spec, "volumes", (volume) => !isToken(volume));
+    for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])]) filterList(container, "volumeMounts", (mount) => !isToken(mount));
+    delete spec.ephemeralContainers;
+  },
+  "/Secret": (object) => {
+    // the token belongs to the old cluster, and a controller makes a new one
+    if (object.type === "kubernetes.io/service-account-token") delete object.data;
+  },
+  "/Service": ({ spec }) => {
+    if (spec.clusterIP === "None") return;
+    delete spec.clusterIP;
+    delete spec.clusterIPs;
+  },
+  "/ServiceAccount": (object) => {
+    delete object.secrets;
+  },
+  "apps/StatefulSet": ({ spec }) => {
+    for (const claim of spec.volumeClaimTemplates ?? []) delete claim.status;
+  },
+  "batch/Job": ({ spec }) => {
+    if (spec.manualSelector) return;
+    delete spec.selector;
+    const { metadata } = spec.template;
+    if (metadata?.labels) spec.template.metadata = omitEmpty({ ...metadata, labels: without(metadata.labels, JOB_LABELS) });
+  },
+};
+
+function filterList(object: KubeObject["spec"], list: string, wanted: (item: { name: string }) => boolean): void {
+  const items = object[list]?.filter(wanted);
+  if (items?.length > 0) object[list] = items;
+  else delete object[list];
+}
+
+/**
+ * The status that must be exported. The status of a custom object belongs to its operator, which may not run in the other cluster. For other kinds, it is the
+ * status that no controller of mockube's would write again.
+ */
+export function portableStatus({ apiVersion, kind, status }: KubeObject): KubeObject["status"] | undefined {
+  if (!status || !isBuiltIn(apiVersion)) return status;
+  switch (`${groupOf(apiVersion)}/${kind}`) {
+    case "/Node":
+      return omitEmpty({ capacity: status.capacity, allocatable: status.allocatable });
+    case "/Service":
+    case "networking.k8s.io/Ingress":
+      return omitEmpty({ loadBalancer: omitEmpty(status.loadBalancer ?? {}) });
+    case "batch/Job":
+      return isJobFinished(status) ? omitEmpty({ ...status, uncountedTerminatedPods: undefined }) : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** Whether a Job has finished, so that it must not run again. */
+export const isJobFinished = (status: KubeObject["status"]): boolean =>
+  (status?.conditions ?? []).some((c: { type: string; status: string }) => ["Complete", "Failed"].includes(c.type) && c.status === "True");

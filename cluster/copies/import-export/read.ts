@@ -1,0 +1,94 @@
+import { readdir, realpath, stat } from "node:fs/promises";
+import path from "node:path";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { LinesError, textOfFile } from "../../../api/kinds/text.js";
+import { readTextFile } from "../../options/text-file.js";
+import { parseDocument, type SourceDocument, splitDocuments } from "./documents.js";
+import { isTemplate, templateLine } from "./templates.js";
+
+/** An object, and the place where it was found: `web.yaml`, or `all.yaml, line 12`. */
+export interface ManifestObject {
+  readonly object: KubeObject;
+  readonly source: string;
+}
+
+/** The objects of a file, or of all `.yaml`, `.yml` and `.json` files in a folder and below it. Names that begin with a dot are ignored. */
+export async function readPath(place: string): Promise<ManifestObject[]> {
+  const files = await listManifestFiles(place, new Set());
+  const found: ManifestObject[][] = [];
+  for (const file of files) found.push(await readObjects(await readTextFile(file), file));
+  return found.flat();
+}
+
+async function listManifestFiles(place: string, above: ReadonlySet<string>): Promise<string[]> {
+  if (!(await stat(place)).isDirectory()) return [place];
+  // links can form a loop
+  const real = await realpath(place);
+  if (above.has(real)) return [];
+  const entries = (await readdir(place)).filter((name) => !name.startsWith(".")).sort();
+  for (const [name, advice] of Object.entries(GENERATOR_FILES)) {
+    if (entries.includes(name)) throw new Error(`${path.join(place, name)}: this folder is ${advice(place)}`);
+  }
+  const found: string[] = [];
+  for (const name of entries) {
+    const entry = path.join(place, name);
+    if ((await stat(entry)).isDirectory()) found.push(...(await listManifestFiles(entry, new Set([...above, real]))));
+    else if (/\.(ya?ml|json)$/i.test(name)) found.push(entry);
+  }
+  return found;
+}
+
+const kustomization = (place: string): string =>
+  `what kustomize makes objects of, not the objects; write them to a file: kubectl kustomize ${place} > all.yaml`;
+
+/** Files from which other programs generate manifests, and the advice for each. */
+const GENERATOR_FILES: Readonly<Record<string, (place: string) => string>> = {
+  "Chart.yaml": (place) => `a Helm chart, not the objects that Helm makes of it; write them to a file: helm template ${place} > all.yaml`,
+  "kustomization.yaml": kustomization,
+  "kustomization.yml": kustomization,
+  Kustomization: kustomization,
+};
+
+/**
+ * The objects in the text of a file: YAML or JSON, in UTF-8 or UTF-16, with or without a byte order mark, with any line endings, as several documents or as
+ * lists. Each must have an apiVersion, a kind and metadata. Errors say where the mistake is.
+ */
+export async function readObjects(content: string | Uint8Array, source: string): Promise<ManifestObject[]> {
+  const text = (typeof content === "string" ? content.replace(/^\ufeff/, "") : textOfFile(content, source)).replace(/\r\n?/g, "\n");
+  const documents = splitDocuments(text);
+  const found: ManifestObject[] = [];
+  for (const document of documents) {
+    const at = documents.length > 1 ? `${source}, line ${document.line}` : source;
+    const value = await parseManifest(document, source);
+    if (value !== null) for (const object of extractObjects(value, at)) found.push({ object, source: at });
+  }
+  if (found.some(({ object }) => isTemplate(object))) throw new Error(`${source}, line ${templateLine(text)}: ${TEMPLATE}`);
+  return found;
+}
+
+const TEMPLATE = "this still holds {{ … }}: it is a template. Fill it in first, for example with `helm template`, and take what comes out";
+
+const parseManifest = (document: SourceDocument, source: string): Promise<unknown> =>
+  parseDocument(document, source).catch((error: Error) => {
+    // duplicate keys are not a sign of a template
+    const template = error instanceof LinesError ? undefined : templateLine(document.text);
+    throw template === undefined ? error : new Error(`${source}, line ${document.line + template - 1}: ${TEMPLATE}`);
+  });
+
+type ManifestFields = Readonly<Record<string, unknown>>;
+const isFields = (value: unknown): value is ManifestFields => typeof value === "object" && value !== null && !Array.isArray(value);
+
+function extractObjects(value: unknown, source: string): KubeObject[] {
+  if (Array.isArray(value)) return value.flatMap((item) => extractObjects(item, source));
+  if (!isFields(value)) throw new Error(`${source}: this is no object of Kubernetes`);
+  const { apiVersion, kind, items, metadata } = value;
+  const missing = [typeof apiVersion === "string" && apiVersion ? "" : "apiVersion", typeof kind === "string" && kind ? "" : "kind"].filter(Boolean);
+  if (missing.length > 0) throw new Error(`${source}: this is no object of Kubernetes: it has no ${missing.join(" and no ")}`);
+  if (Array.isArray(items) && String(kind).endsWith("List")) {
+    // the items of a list such as ConfigMapList may lack apiVersion and kind
+    const of = kind === "List" ? {} : { apiVersion, kind: String(kind).slice(0, -"List".length) };
+    return items.flatMap((item) => extractObjects(isFields(item) ? { ...of, ...item } : item, source));
+  }
+  if (!isFields(metadata)) throw new Error(`${source}: ${String(kind)} has no metadata`);
+  return [value as KubeObject];
+}

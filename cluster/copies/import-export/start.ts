@@ -1,0 +1,39 @@
+import { stat } from "node:fs/promises";
+import path from "node:path";
+import { LinesError } from "../../../api/kinds/text.js";
+import type { ServerAccess } from "../../../client/kubeconfig/server-access.js";
+import { EXPORT_INDEX_FILE } from "./folder.js";
+import { importInto } from "./import.js";
+import { type ManifestObject, readPath } from "./read.js";
+import { createJsonApiClient } from "./api-client.js";
+
+/** The imported objects that a cluster starts with. */
+interface StartObjects {
+  readonly found: readonly ManifestObject[];
+  /** Whether the files replace this node, class or driver of a new cluster. An export replaces all of them. */
+  readonly isOverridden: (kind: string, name: string) => boolean;
+}
+
+/** Reads the files before the cluster starts. Errors: those of `readPath`. */
+export async function readStartObjects(place: string | undefined): Promise<StartObjects> {
+  if (place === undefined) return { found: [], isOverridden: () => false };
+  const found = await readPath(place);
+  const isExport = await stat(path.join(place, EXPORT_INDEX_FILE)).then(
+    () => true,
+    () => false,
+  );
+  const names = new Set(found.flatMap(({ object }) => [`${object.kind}/${object.metadata.name}`, ...(isExport ? [`${object.kind}/`] : [])]));
+  return { found, isOverridden: (kind, name) => names.has(`${kind}/${name}`) || names.has(`${kind}/`) };
+}
+
+/** Imports the objects. Throws all refusals of the server as one error. */
+export async function importStartObjects({ found }: StartObjects, access: ServerAccess): Promise<void> {
+  if (found.length === 0) return;
+  const wire = createJsonApiClient(access);
+  try {
+    const { refused } = await importInto(wire, found);
+    if (refused.length > 0) throw new LinesError(refused);
+  } finally {
+    wire.close();
+  }
+}

@@ -1,0 +1,29 @@
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { isBuiltIn } from "./groups.js";
+
+/** Template expressions that only Helm uses. Other programs use the same braces in alerts, workflows and messages. */
+const HELM = /\{\{-?\s*(?:\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|include\s+"|(?:if|with|range|end|else)\b)/;
+
+/** The number of the first line with `{{`, counted from 1; a line that only Helm could mean is preferred. */
+export function templateLine(text: string): number | undefined {
+  const lines = text.split("\n");
+  const found = lines.findIndex((line) => HELM.test(line));
+  const line = found < 0 ? lines.findIndex((l) => l.includes("{{")) : found;
+  return line < 0 ? undefined : line + 1;
+}
+
+/**
+ * Whether an object is an unrendered template although it is valid YAML. Names never contain braces. Other fields are checked only for Helm's own expressions,
+ * and only in built-in kinds: custom objects, annotations and the data of ConfigMaps and Secrets may contain templates for other programs.
+ */
+export function isTemplate({ apiVersion, kind, metadata, data, stringData, ...content }: KubeObject): boolean {
+  const { annotations, ...names } = metadata ?? {};
+  if (containsMatch([apiVersion, kind, names], /\{\{/)) return true;
+  // the descriptions in a definition may mention templates
+  return isBuiltIn(apiVersion) && kind !== "CustomResourceDefinition" && containsMatch(content, HELM);
+}
+
+function containsMatch(value: unknown, pattern: RegExp): boolean {
+  if (typeof value === "string") return pattern.test(value);
+  return typeof value === "object" && value !== null && Object.entries(value).some(([key, item]) => pattern.test(key) || containsMatch(item, pattern));
+}

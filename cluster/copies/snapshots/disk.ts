@@ -1,0 +1,97 @@
+import { mkdirSync, mkdtempSync } from "node:fs";
+import { open, readdir, readFile, rename, rm } from "node:fs/promises";
+import path from "node:path";
+import { KindCatalogue } from "../../../api/kinds/catalogue.js";
+import { serveDefinitions } from "../../../server/definitions.js";
+import { bareError } from "../../../server/errors.js";
+import { type OpenedStore, openStore, type Store } from "../../../storage/index.js";
+import type { ControlPlane } from "../../control-plane.js";
+import { syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
+import { copyPodData } from "../fork/folder.js";
+import type { SnapshotSummary, SnapshotRepository } from "./index.js";
+
+/** The snapshots of a cluster on disk. */
+export interface SnapshotsFolder {
+  readonly folder: string;
+  readonly store: OpenedStore;
+}
+
+/** The prefix of incomplete folders, which no snapshot's name can have. */
+const PARTIAL = ".partial-";
+
+/**
+ * Snapshots in the state folder. Each has its own folder with `store.db`, the pods' files and `snapshot.json`. The folder gets its final name when it is
+ * complete, and loses it before it is deleted, so there is never an incomplete snapshot. Earlier versions of mockube ignore these folders.
+ */
+export function createDiskSnapshots(plane: ControlPlane, { folder, store }: SnapshotsFolder): SnapshotRepository {
+  const at = ({ name }: Pick<SnapshotSummary, "name">): string => path.join(folder, name);
+  const names = async (): Promise<string[]> =>
+    readdir(folder).catch((error: NodeJS.ErrnoException) => {
+      if (error.code === "ENOENT") return [];
+      throw error;
+    });
+  /** Undefined for a folder that is not a snapshot. */
+  const read = async (name: string): Promise<SnapshotSummary | undefined> => {
+    const text = await readFile(path.join(at({ name }), "snapshot.json"), "utf8").catch((error: NodeJS.ErrnoException) => {
+      if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
+      throw error;
+    });
+    return text === undefined ? undefined : { ...JSON.parse(text), name };
+  };
+  const partial = (): string => {
+    mkdirSync(folder, { recursive: true });
+    return mkdtempSync(path.join(folder, PARTIAL));
+  };
+  // removes what a killed process has left
+  const tidied = names()
+    .then((there) => Promise.all(there.filter((name) => name.startsWith(PARTIAL)).map((name) => rm(path.join(folder, name), { recursive: true }))))
+    .catch((error) => plane.common.log.warn({ error: String(error) }, "what is left of a snapshot cannot be removed"));
+
+  return {
+    async list() {
+      await tidied;
+      const found = await Promise.all((await names()).filter((name) => !name.startsWith(".")).map(read));
+      return found.flatMap((one) => one ?? []);
+    },
+    async put(summary) {
+      const part = partial();
+      try {
+        // copied in one turn of the event loop, so that both parts show the same moment
+        store.copyTo(path.join(part, "store.db"));
+        copyPodData(plane.folder, part);
+        const { revision, created } = summary;
+        await writeFileAtomic(path.join(part, "snapshot.json"), `${JSON.stringify({ revision, created })}\n`);
+        const copy = await open(path.join(part, "store.db"));
+        await copy.sync().finally(() => copy.close());
+        await rename(part, at(summary));
+        await syncFolder(folder);
+      } catch (error) {
+        await rm(part, { recursive: true, force: true });
+        throw error;
+      }
+    },
+    async open(summary) {
+      const file = openStore({ file: path.join(at(summary), "store.db") });
+      try {
+        // a missing or truncated file opens as an empty store, and restoring that would delete every object
+        if (file.count("") === 0) throw bareError(`the snapshot in ${at(summary)} is damaged: its store.db is missing or empty`);
+        const kept = file.fork();
+        return { revision: summary.revision, store: kept, folder: at(summary), kinds: readStoredKinds(kept), end: () => kept.close() };
+      } finally {
+        await file.close();
+      }
+    },
+    async remove(summary) {
+      const part = partial();
+      await rename(at(summary), path.join(part, summary.name));
+      await rm(part, { recursive: true });
+    },
+  };
+}
+
+/** The kinds in a snapshot. Objects are read as they were written, so no conversion is needed. */
+export function readStoredKinds(store: Store) {
+  const kinds = new KindCatalogue();
+  serveDefinitions(store, kinds, () => () => Promise.reject(new Error("a snapshot converts nothing"))).stop();
+  return kinds.stored;
+}

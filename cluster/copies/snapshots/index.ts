@@ -1,0 +1,80 @@
+/** Snapshots with names, which can be restored later. */
+import { isDNS1123Label } from "../../../api/machinery/names.js";
+import { alreadyExists, badRequest, notFound } from "../../../server/errors.js";
+import type { ControlPlane } from "../../control-plane.js";
+import type { SnapshotContent } from "../fork/snapshot.js";
+import { createLimiter } from "../../../client/limiter.js";
+import { createDiskSnapshots } from "./disk.js";
+import { createMemorySnapshots } from "./memory.js";
+import { restore } from "./restore.js";
+
+/** The description of a snapshot. */
+export interface SnapshotSummary {
+  readonly name: string;
+  readonly revision: number;
+  /** RFC 3339, by the machine's clock. */
+  readonly created: string;
+}
+
+/** The place where snapshots are kept. Calls run one after the other. */
+export interface SnapshotRepository {
+  list(): Promise<readonly SnapshotSummary[]>;
+  /** Saves a snapshot completely or not at all. */
+  put(summary: SnapshotSummary): Promise<void>;
+  /** Opens a snapshot for `restore`. Ending it does not delete the snapshot. */
+  open(summary: SnapshotSummary): Promise<SnapshotContent>;
+  remove(summary: SnapshotSummary): Promise<void>;
+}
+
+/** Errors: ApiErrors. */
+export interface Snapshots {
+  /** In the order in which they were made. */
+  list(): Promise<readonly SnapshotSummary[]>;
+  save(name: string): Promise<SnapshotSummary>;
+  restore(name: string): Promise<SnapshotSummary>;
+  remove(name: string): Promise<SnapshotSummary>;
+}
+
+const SNAPSHOTS = { group: "mockube.dev", resource: "snapshots" };
+
+/** The snapshots of a cluster with a state folder stay after it has stopped. */
+export function createSnapshots(plane: ControlPlane): Snapshots {
+  const repository = plane.snapshots === undefined ? createMemorySnapshots(plane) : createDiskSnapshots(plane, plane.snapshots);
+  const inTurn = createLimiter();
+  const find = async (name: string): Promise<SnapshotSummary | undefined> => (await repository.list()).find((one) => one.name === name);
+  const found = async (name: string): Promise<SnapshotSummary> => {
+    const summary = await find(name);
+    if (!summary) throw notFound(SNAPSHOTS, name);
+    return summary;
+  };
+  return {
+    list: () => inTurn(async () => [...(await repository.list())].sort((a, b) => Date.parse(a.created) - Date.parse(b.created))),
+    save: (name) =>
+      inTurn(async () => {
+        const [fault] = isDNS1123Label(name);
+        if (fault !== undefined) throw badRequest(`a snapshot cannot be called ${JSON.stringify(name)}: ${fault}`);
+        if (await find(name)) throw alreadyExists(SNAPSHOTS, name);
+        while (plane.pendingRestore) await plane.pendingRestore;
+        const summary = { name, revision: plane.store.revision, created: new Date().toISOString() };
+        await repository.put(summary);
+        return summary;
+      }),
+    restore: (name) =>
+      inTurn(async () => {
+        const summary = await found(name);
+        const kept = await repository.open(summary);
+        try {
+          await restore(plane, kept);
+        } finally {
+          await kept.end();
+        }
+        return summary;
+      }),
+    remove: (name) =>
+      inTurn(async () => {
+        const summary = await found(name);
+        await repository.remove(summary);
+        return summary;
+      }),
+  };
+}

@@ -1,0 +1,23 @@
+import type { ControlPlane } from "../../control-plane.js";
+import { type SnapshotContent, takeSnapshot } from "../fork/snapshot.js";
+import type { SnapshotSummary, SnapshotRepository } from "./index.js";
+
+/** Snapshots that live as long as their cluster, and share its data. */
+export function createMemorySnapshots(plane: ControlPlane): SnapshotRepository {
+  const snapshots = new Map<SnapshotSummary, SnapshotContent>();
+  plane.shutdown.add(async () => {
+    for (const kept of snapshots.values()) await kept.end();
+  });
+  return {
+    list: async () => [...snapshots.keys()],
+    async put(summary) {
+      snapshots.set(summary, takeSnapshot(plane));
+    },
+    open: async (summary) => ({ ...(snapshots.get(summary) as SnapshotContent), end: async () => {} }),
+    async remove(summary) {
+      const kept = snapshots.get(summary);
+      snapshots.delete(summary);
+      await kept?.end();
+    },
+  };
+}

@@ -1,0 +1,51 @@
+/** Makes the objects of one store equal to those of another. */
+import { type Kind, storagePrefix } from "../../../api/kinds/kind.js";
+import { encodeAt, readWrittenObject, sameContent } from "../../../server/pipeline/objects.js";
+import type { EncodedValue, KeyValue, Store, StoreView, WriteDecision } from "../../../storage/index.js";
+
+/** A store, and the kinds of the objects in it. */
+export interface StoredObjects {
+  readonly store: StoreView;
+  readonly kinds: readonly Kind[];
+}
+
+interface SnapshotEntry {
+  readonly entry: KeyValue;
+  readonly kind: Kind;
+}
+
+/** All objects by their keys. */
+const entriesByKey = ({ store, kinds }: StoredObjects): Map<string, SnapshotEntry> =>
+  new Map(kinds.flatMap((kind) => store.list(storagePrefix(kind)).entries.map((entry) => [entry.key, { entry, kind }] as const)));
+
+/** Encodes the object with its new revision. A custom object gets a copy of its schema, so that the current definition decides how it is read. */
+const reencode =
+  ({ entry, kind }: SnapshotEntry) =>
+  (revision: number): EncodedValue =>
+    encodeAt(readWrittenObject(entry, kind), revision, kind.schema.builtIn ? kind.schema : { ...kind.schema });
+
+const isSame = (a: SnapshotEntry, b: SnapshotEntry): boolean =>
+  a.entry === b.entry || sameContent(readWrittenObject(a.entry, a.kind), readWrittenObject(b.entry, b.kind));
+
+/** The changes that turn `current` into `wanted`, by key. */
+export function diffObjects(current: StoredObjects, wanted: StoredObjects): Map<string, WriteDecision> {
+  const [now, then] = [entriesByKey(current), entriesByKey(wanted)];
+  const changes = new Map<string, WriteDecision>();
+  for (const [key, found] of then) {
+    const existing = now.get(key);
+    if (!existing || !isSame(existing, found)) changes.set(key, { action: "put", encode: reencode(found) });
+  }
+  for (const [key, found] of now) if (!then.has(key)) changes.set(key, { action: "delete", encode: reencode(found) });
+  return changes;
+}
+
+/** Commits all changes or none. Each must change its key: the store drops all of them if the last one changes nothing. */
+export async function commitAll(store: Store, changes: Iterable<readonly [key: string, decision: WriteDecision]>): Promise<void> {
+  const others = [...changes];
+  const last = others.pop();
+  if (!last) return;
+  await store.write(last[0], (_current, draft) => {
+    for (const [key, decision] of others) draft.alsoWrite(key, () => decision);
+    return last[1];
+  });
+}

@@ -1,0 +1,66 @@
+import type { Logger } from "../../client/component/types.js";
+import {
+  type AuditEvent,
+  type AuditPolicy,
+  checkPolicy,
+  createAuditSink,
+  DEFAULT_POLICY,
+  toAuditEvent,
+  FORMATS,
+  type Format,
+  readPolicy,
+  type AuditSink,
+} from "../../server/audit/index.js";
+import { sorted } from "../../server/audit/event.js";
+
+/** Which requests to the API are reported, and to whom. */
+export interface AuditSettings {
+  /** Called with each event before the client has its answer. */
+  onEvent?(event: AuditEvent): void;
+  /** Called with the same events as lines of kube-apiserver's audit log. */
+  readonly lines?: { readonly format?: Format; write(line: string): void };
+  /**
+   * Which requests are reported, and in how much detail: the text of a policy file, or its content. By default each request has one event with its metadata.
+   */
+  readonly policy?: string | AuditPolicy;
+}
+
+/** Opens the audit log of these settings. Error: an invalid policy. */
+export async function openAudit({ onEvent, lines, policy }: AuditSettings, now: () => number, log: Logger): Promise<AuditSink> {
+  const wanted = await loadPolicy(policy, (text) => log.warn({}, text));
+  const listeners: Parameters<typeof createAuditSink>[2][number][] = [];
+  if (onEvent)
+    listeners.push((event) => {
+      try {
+        onEvent(toAuditEvent(event));
+      } catch (error) {
+        // an error of the caller's function goes unhandled, as with any listener, but ends no request
+        queueMicrotask(() => {
+          throw error;
+        });
+      }
+    });
+  if (lines) {
+    const format = FORMATS[lines.format ?? "json"];
+    listeners.push((event) => lines.write(format(event)));
+  }
+  return createAuditSink(wanted, now, listeners);
+}
+
+/** The annotation with the fork that an event comes from. Events of the cluster itself do not have it. */
+const FORK_ANNOTATION = "mockube.dev/fork";
+
+/** The same log for a fork. `url`: the address at which the fork listens. */
+export const createForkAuditLog = ({ evaluatePolicy: judge, emit: tell }: AuditSink, now: () => number, url: () => string): AuditSink => ({
+  evaluatePolicy: judge,
+  now,
+  // an event from a fork of a fork has the annotation already
+  emit: ({ tail, ...event }) => tell({ ...event, tail: { ...tail, annotations: sorted({ [FORK_ANNOTATION]: url(), ...tail.annotations }) } }),
+});
+
+async function loadPolicy(policy: AuditSettings["policy"], warn: (text: string) => void): Promise<AuditPolicy> {
+  if (policy === undefined) return DEFAULT_POLICY;
+  if (typeof policy === "string") return readPolicy(policy, warn);
+  checkPolicy(policy);
+  return policy;
+}

@@ -1,0 +1,43 @@
+import { ApiError, type Client } from "../../client/index.js";
+import { customError } from "../../server/errors.js";
+import { parseDelay, type RequestFault } from "../../server/faults/options.js";
+import { createFaultError } from "../../server/faults/errors.js";
+import type { FaultTarget, RequestFaults } from "../../server/faults/requests.js";
+import { interceptClient } from "./client-interceptor.js";
+
+/** A client in this process that is affected by faults for its user. Faults for all users affect it only if it is not the cluster's `own`. */
+export const faultInjectingClient = (inner: Client, faults: RequestFaults, user: string, agent: string, own = true): Client =>
+  interceptClient(
+    inner,
+    {
+      get isIdle() {
+        return faults.isEmpty;
+      },
+      intercept: ({ ref: { group, version, resource }, user }, { verb, namespace, name = "", subresource = "" }, run) =>
+        runWithFaults(faults, { verb, group, version, resource, subresource, namespace, name, user, own }, run),
+    },
+    user,
+    agent,
+  );
+
+async function runWithFaults<R>(faults: RequestFaults, about: FaultTarget, run: () => Promise<R>): Promise<R> {
+  const chosen = faults.choose(about);
+  if (!chosen) return run();
+  const { fault } = chosen.effect;
+  const done = fault.committed ? { answer: await run() } : undefined;
+  const { delay } = fault;
+  if (delay !== undefined) await new Promise((resolve) => setTimeout(resolve, parseDelay(delay)).unref());
+  const error = injectedError(fault, about);
+  if (error) throw error;
+  return done ? done.answer : run();
+}
+
+/** client-go's message for an error that is not a Status. Source: apimachinery errors.NewGenericServerResponse. */
+const TOO_MANY = "the server has received too many requests and has asked us to try again later";
+
+function injectedError(fault: RequestFault, about: FaultTarget): Error | undefined {
+  if (fault.reset) return new Error("connection reset by peer");
+  if (fault.error === undefined) return undefined;
+  const refusal = createFaultError(fault, about);
+  return refusal instanceof ApiError ? refusal : customError(refusal.code, "TooManyRequests", TOO_MANY);
+}

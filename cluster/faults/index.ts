@@ -1,0 +1,133 @@
+/** The faults that a test can inject into a cluster. */
+import type { Client } from "../../client/index.js";
+import type { VolumeDriver, Drivers, Provisioned, ProvisionRequest } from "../../controllers/volume/driver/driver.js";
+import { DriverError } from "../../controllers/volume/driver/errors.js";
+import { NAME_FAULTS, type NameFault, type NameFaults } from "../../dns/faulty.js";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { STOPPED } from "../../kubelet/node/status.js";
+import { checkOptionNames, invalidFault } from "../../server/faults/check.js";
+import { type HitCount, Faults } from "../../server/faults/faults.js";
+import { checkFault, type OnlyFault, type RequestFault, withoutUnits } from "../../server/faults/options.js";
+import { type ClaimReference, type ClaimFaultOptions, claimRule, type NameFaultOptions, nameRule } from "../../server/faults/dns-and-claims.js";
+import { RequestFaults } from "../../server/faults/requests.js";
+import { NODES } from "../../client/api.js";
+
+/** A fault that was injected. */
+export interface Fault {
+  readonly id: string;
+  /** How often it had an effect. */
+  readonly hits: number;
+  /** Ends the fault. Watches that it silenced get the events that they missed. */
+  end(): Promise<void>;
+  /** Ends the fault at the end of a block: `await using storm = cluster.fault(…)`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/** What can fail: requests (`error`, `reset`, `delay`, `watch`, `stale`), DNS names (`dns`), and volumes (`claim`). */
+export type FaultOptions = RequestFault | NameFaultOptions<NameFault> | ClaimFaultOptions;
+
+/** Stops the kubelet of a simulated node, like `mockube node stop`. */
+export interface NodeFault extends OnlyFault<"node"> {
+  readonly node: string;
+}
+
+export interface AddFault {
+  (options: FaultOptions): Fault;
+  (options: NodeFault): Promise<Fault>;
+}
+
+/** The faults of one cluster, and the parts that apply them. */
+export interface ClusterFaults {
+  readonly add: AddFault;
+  /** The active faults, the oldest first. */
+  list(): readonly FaultSummary[];
+  /** False if there is no fault with this id. */
+  end(id: string): Promise<boolean>;
+  readonly requests: RequestFaults;
+  readonly names: NameFaults;
+  /** Adds the faults to the volume drivers. */
+  drivers(inner: Drivers): Drivers;
+}
+
+interface FaultSummary {
+  readonly id: string;
+  readonly hits: number;
+  readonly options: FaultOptions | NodeFault;
+}
+
+async function setStopped(client: Client, name: string, stopped: boolean): Promise<void> {
+  await client.resource(NODES).patch("", name, "application/merge-patch+json", { metadata: { annotations: { [STOPPED]: stopped ? "true" : null } } });
+}
+
+/** `revision`: returns the store's revision. */
+export function createFaults(kinds: KindCatalogue, random: () => number, revision: () => number, client: () => Client): ClusterFaults {
+  const requests = new RequestFaults(random, kinds);
+  const names = new Faults<string, NameFault>(random);
+  const claims = new Faults<ClaimReference, string>(random);
+  const added = new Map<string, { readonly fault: Fault; readonly options: FaultSummary["options"] }>();
+  let last = 0;
+
+  const provision = async (driver: VolumeDriver, request: ProvisionRequest): Promise<Provisioned> => {
+    const { namespace = "", name = "" } = request.claim.metadata;
+    const fault = claims.choose({ namespace, name });
+    if (fault) throw new DriverError("ResourceExhausted", fault.effect);
+    return driver.provision(request);
+  };
+
+  const keep = (options: FaultSummary["options"], id: string, count: HitCount, remove: () => unknown): Fault => {
+    const fault: Fault = {
+      id,
+      get hits() {
+        return count.hits;
+      },
+      async end() {
+        if (added.delete(id)) await remove();
+      },
+      [Symbol.asyncDispose]: () => fault.end(),
+    };
+    added.set(id, { fault, options });
+    return fault;
+  };
+
+  const add = (given: FaultOptions | NodeFault): Fault | Promise<Fault> => {
+    const options = withoutUnits(given);
+    const id = `fault-${++last}`;
+    if (options.node !== undefined) {
+      checkOptionNames(options, ["node"]);
+      if (typeof options.node !== "string") throw invalidFault("node must be the name of a node");
+      const { node } = options;
+      return setStopped(client(), node, true).then(() => keep(options, id, { hits: 1 }, () => setStopped(client(), node, false)));
+    }
+    if (options.dns !== undefined) {
+      const rule = nameRule(options, NAME_FAULTS);
+      return keep(options, id, names.add(id, rule), () => names.remove(id));
+    }
+    if (options.claim !== undefined) {
+      const rule = claimRule(options);
+      return keep(options, id, claims.add(id, rule), () => claims.remove(id));
+    }
+    checkFault(options, kinds);
+    return keep(options, id, requests.add(id, options, revision()), () => requests.remove(id));
+  };
+
+  return {
+    add: add as AddFault,
+    list: () => [...added.values()].map(({ fault: { id, hits }, options }) => ({ id, hits, options })),
+    async end(id) {
+      const one = added.get(id);
+      await one?.fault.end();
+      return one !== undefined;
+    },
+    requests,
+    names: {
+      get isEmpty() {
+        return names.isEmpty;
+      },
+      choose: (name) => names.choose(name)?.effect,
+    },
+    drivers: (inner) => (name) => {
+      const driver = inner(name);
+      return driver && { ...driver, provision: (request) => provision(driver, request) };
+    },
+  };
+}

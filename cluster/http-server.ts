@@ -1,0 +1,76 @@
+/** Opens the API of a control plane to clients. */
+import type { AddressInfo } from "node:net";
+import { systemClock } from "../client/clock/clock.js";
+import type { HttpOptions } from "../server/apiserver.js";
+import type { KeyAndCert } from "../server/auth/ca.js";
+import { PRIVILEGED_GROUP } from "../server/auth/authorizer.js";
+import type { ClientCaBundle } from "../server/auth/client-certificates.js";
+import { isInProcessSocket } from "../server/http/tls-terminator.js";
+import { API_ADDRESS } from "./components/bootstrap.js";
+import { routeForkRequests } from "./control/fork-paths.js";
+import { getControlRoutes } from "./control/index.js";
+import type { ControlPlane } from "./control-plane.js";
+import { apiServerFlags, FRONT_PROXY_FLAGS } from "./options/apiserver-flags.js";
+import { urlHost } from "./identity/certificate-names.js";
+import { createRemoteKubeletRuntime } from "./network/remote-kubelets/index.js";
+import { isSkipping } from "./time/skipping/clock.js";
+import { BACKLOG } from "./network/tcp-listener.js";
+import { issueClientCertificate } from "./identity/users.js";
+import type { ShutdownStack } from "./shutdown-stack.js";
+
+/** The settings of the HTTP server. `port` returns its port, `ready` the state for /readyz. */
+export function httpServerOptions(plane: ControlPlane, port: () => number, ready: () => boolean): HttpOptions {
+  const { common, tokens, pods } = plane;
+  const { options, host, log, ranges } = common;
+  const address = (): string => `${host.includes(":") ? `[${host}]` : host}:${port()}`;
+  return {
+    audit: plane.externalAudit,
+    faults: plane.faults.requests,
+    pods: pods?.serving ?? remoteKubeletRuntime(plane),
+    clock: systemClock,
+    // a client cannot connect to 0.0.0.0 or ::, so a real address is given
+    address: (socket) => `${isInProcessSocket(socket) ? API_ADDRESS : urlHost(host)}:${port()}`,
+    ready: () => ready() && !plane.halted,
+    flags: () => ({
+      ...apiServerFlags(address(), options.authorization ?? "RBAC", ranges, tokens.issuers, options.clientCaFile),
+      ...(common.signs ? FRONT_PROXY_FLAGS : {}),
+      ...options.flags,
+    }),
+    metrics: () => plane.context.queues.text() + (plane.dns?.metrics.text() ?? ""),
+    control: getControlRoutes(plane),
+    onInternalError: (error, request) => log.error({ error: (error as Error).stack ?? String(error), url: request.url }, "internal error"),
+  };
+}
+
+/** Undefined where the cluster may not reach anything outside of this process, or cannot make itself known there. */
+function remoteKubeletRuntime({ common, informers }: ControlPlane): HttpOptions["pods"] {
+  if (common.options.outside === false || !common.signs) return undefined;
+  let identity: KeyAndCert | undefined;
+  // source: cmd/kubeadm/app/phases/certs/certlist.go KubeadmCertKubeletClient
+  const made = (): KeyAndCert =>
+    issueClientCertificate(common.credentials.certificates.ca, { name: "kube-apiserver-kubelet-client", groups: [PRIVILEGED_GROUP] }, Date.now());
+  return createRemoteKubeletRuntime(
+    () => informers,
+    () => (identity ??= made()),
+  );
+}
+
+const NO_CLIENT_CAS: ClientCaBundle = { certificates: [], pem: "" };
+
+/** Listens at this port (0: any free port). Error: the operating system's. */
+export async function listen(plane: ControlPlane, wanted: number, ready: () => boolean, shutdown: ShutdownStack): Promise<number> {
+  let port = wanted;
+  const { tls } = plane.common;
+  // To send the list of client certificate authorities, Node first parses all authorities that it knows, which takes a tenth of the start. So the list is empty
+  // until the cluster is ready.
+  const clients = (): ClientCaBundle => (ready() ? tls.clients() : NO_CLIENT_CAS);
+  const httpServer = plane.server.http({ ...httpServerOptions(plane, () => port, ready), tls: { ...tls, clients } });
+  if (isSkipping(plane.clock)) plane.clock.guests.observe(httpServer.server, ready);
+  routeForkRequests(httpServer.server, plane);
+  await httpServer.listen({ host: plane.common.host, port, backlog: BACKLOG });
+  shutdown.add(() => httpServer.close());
+  shutdown.add(() => httpServer.closeStreams());
+  port = (httpServer.server.address() as AddressInfo).port;
+  plane.apiListener = { port, enter: (connection) => plane.common.entrance().acceptInProcess(connection, httpServer.server) };
+  return port;
+}

@@ -1,0 +1,104 @@
+import { X509Certificate } from "node:crypto";
+import { readFileSync, statSync } from "node:fs";
+import { type Client, isNotFound } from "../../client/index.js";
+import { pemBlocks } from "../../api/kinds/certificates/pem.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { decodeText } from "../../api/kinds/text.js";
+import { type ClientCaBundle, readAuthorities } from "../../server/auth/client-certificates.js";
+
+/** The shortest time between two looks at the file. */
+const POLL_INTERVAL_MS = 1000;
+
+/** A text that changes when the file changes. */
+const fileFingerprint = (file: string): string => {
+  const { ino, size, mtimeMs } = statSync(file, { throwIfNoEntry: false }) ?? {};
+  return `${ino} ${size} ${mtimeMs}`;
+};
+
+/**
+ * The certificate authorities for client certificates: the cluster's own ("": it has none), and those of a file. The file is read again when it changes; if
+ * that fails, the earlier authorities stay valid. Throws if the first read fails. Source: apiserver pkg/server/dynamiccertificates DynamicFileCAContent.
+ */
+export function createClientCaProvider(own: string, file: string | undefined, onError: (error: Error) => void, now = Date.now): () => ClientCaBundle {
+  const { certificates, pem } = own ? readAuthorities(own) : { certificates: [], pem: "" };
+  // always valid, because it is renewed in time and the cluster's clock can show any date
+  const ours = { pem, certificates: certificates.map((one) => ({ ...one, notBefore: Number.NEGATIVE_INFINITY, notAfter: Number.POSITIVE_INFINITY })) };
+  if (file === undefined) return () => ours;
+  const read = (): ClientCaBundle => {
+    try {
+      const others = readAuthorities(decodeText(readFileSync(file)));
+      return { certificates: [...ours.certificates, ...others.certificates], pem: ours.pem + others.pem };
+    } catch (error) {
+      throw new Error(`${file} has no authorities for client certificates: ${(error as Error).message}`);
+    }
+  };
+  let mark = fileFingerprint(file);
+  let current = read();
+  let looked = now();
+  return () => {
+    if (Math.abs(now() - looked) < POLL_INTERVAL_MS) return current;
+    looked = now();
+    const found = fileFingerprint(file);
+    if (found === mark) return current;
+    mark = found;
+    try {
+      current = read();
+    } catch (error) {
+      onError(error as Error);
+    }
+    return current;
+  };
+}
+
+const CONFIG_MAPS = { group: "", version: "v1", resource: "configmaps" };
+const AUTHENTICATION_CONFIG_MAP = "extension-apiserver-authentication";
+
+/** The user as which the API server forwards requests to other API servers. */
+export const FRONT_PROXY_USER = "front-proxy-client";
+
+/**
+ * The headers that name the user of a forwarded request, and the certificate authority that confirms them. Source: cmd/kubeadm/app/phases/controlplane
+ * getAPIServerCommand.
+ */
+const requestHeaders = (pem: string): Readonly<Record<string, string>> => ({
+  "requestheader-allowed-names": JSON.stringify([FRONT_PROXY_USER]),
+  "requestheader-client-ca-file": `${pem.trimEnd()}\n`,
+  "requestheader-extra-headers-prefix": '["X-Remote-Extra-"]',
+  "requestheader-group-headers": '["X-Remote-Group"]',
+  "requestheader-username-headers": '["X-Remote-User"]',
+});
+
+/**
+ * Publishes the certificate authorities for client certificates to other API servers in the cluster. Published authorities stay until they expire. `own`: the
+ * authority that confirms this server's forwarded requests; "" if it has none. `now`: milliseconds since the epoch. Source:
+ * pkg/controlplane/controller/clusterauthenticationtrust.
+ */
+export async function publishClientCas(client: Client, pem: string, own: string, now: number): Promise<void> {
+  const maps = client.resource(CONFIG_MAPS);
+  const combined = (before = ""): string => {
+    const blocks = [before, pem].flatMap((text) => pemBlocks(Buffer.from(text).toString("base64")));
+    return [...new Set(blocks.map(({ bytes }) => pemIfUnexpired(bytes, now)))].join("");
+  };
+  const front = own === "" ? {} : requestHeaders(own);
+  const change = (map: KubeObject): KubeObject | undefined => {
+    const wanted: Readonly<Record<string, string>> = { "client-ca-file": combined(map.data?.["client-ca-file"]), ...front };
+    const isSame = Object.entries(wanted).every(([name, text]) => map.data?.[name] === text);
+    return isSame ? undefined : { ...map, data: { ...map.data, ...wanted } };
+  };
+  try {
+    await maps.modify("kube-system", AUTHENTICATION_CONFIG_MAP, change);
+  } catch (error) {
+    if (!isNotFound(error)) throw error;
+    await maps.create("kube-system", { metadata: { name: AUTHENTICATION_CONFIG_MAP, namespace: "kube-system" }, data: { "client-ca-file": combined(), ...front } });
+  }
+}
+
+/** The certificate in PEM; "" if it has expired or is invalid. */
+function pemIfUnexpired(bytes: Buffer, now: number): string {
+  try {
+    const certificate = new X509Certificate(bytes);
+    return Date.parse(certificate.validTo) > now ? certificate.toString() : "";
+  } catch {
+    return "";
+  }
+}

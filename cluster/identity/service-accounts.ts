@@ -1,0 +1,73 @@
+/**
+ * The issuer, the keys and the audiences of service account tokens. Sources: pkg/kubeapiserver/options/authentication.go, pkg/controlplane/apiserver/options.
+ */
+import { readFile } from "node:fs/promises";
+import type { Client } from "../../client/index.js";
+import { quote } from "../../api/machinery/field.js";
+import { decodeText } from "../../api/kinds/text.js";
+import { DEFAULT_AUDIENCES } from "../../server/auth/authenticator.js";
+import type { TokenOptions } from "../../server/auth/serviceaccounts/index.js";
+import { type PublicKey, publicKeys, signingKey } from "../../server/auth/serviceaccounts/keys.js";
+import type { TokenTracker } from "../../server/auth/serviceaccounts/secret-tokens.js";
+
+/** These options have the names of kube-apiserver's flags. */
+export interface ServiceAccountOptions {
+  /** The issuer of tokens, usually a URL. Tokens of all issuers in the list are accepted; the first one issues new tokens. */
+  readonly serviceAccountIssuer?: readonly string[];
+  /** Files with keys that verify tokens: public keys, certificates or private keys, in PEM. Default: the key that signs them. */
+  readonly serviceAccountKeyFile?: readonly string[];
+  /** The file with the private key that signs tokens, RSA or ECDSA, in PEM. Default: the cluster's own key. */
+  readonly serviceAccountSigningKeyFile?: string;
+  /** The URL of the public keys in the issuer's documents. Default: this server. */
+  readonly serviceAccountJwksUri?: string;
+  /** The audiences that tokens must have to be accepted. Default: the issuers. */
+  readonly apiAudiences?: readonly string[];
+}
+
+type TokenSettings = Pick<TokenOptions, "issuers" | "audiences" | "keys" | "jwksUri">;
+
+function checkIssuers(issuers: readonly string[]): void {
+  for (const [i, issuer] of issuers.entries()) {
+    if (issuer === "") throw new Error("service-account-issuer should not be an empty string");
+    if (issuers.indexOf(issuer) < i) throw new Error(`service-account-issuer ${quote(issuer)} is already specified`);
+  }
+}
+
+function checkJwksUri(uri: string): void {
+  if (!/^https:/i.test(uri) || !URL.canParse(uri)) throw new Error(`service-account-jwks-uri requires https scheme, parsed as: ${uri}`);
+}
+
+/** Reads a file of keys. Throws if it cannot be read or has no keys. */
+async function readKeyFile<T>(file: string, what: string, parse: (text: string) => T): Promise<T> {
+  try {
+    return parse(decodeText(await readFile(file)));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") throw error;
+    throw new Error(`error reading ${what} key file ${file}: ${(error as Error).message}`);
+  }
+}
+
+/** The settings for making and checking tokens. `own`: the cluster's key in PEM, which is parsed only when it is needed. */
+export async function tokenSettings(options: ServiceAccountOptions, own: string): Promise<TokenSettings> {
+  const { serviceAccountIssuer = [], serviceAccountKeyFile: files = [], serviceAccountSigningKeyFile: file, serviceAccountJwksUri: jwksUri } = options;
+  const [first = DEFAULT_AUDIENCES[0] as string, ...others] = serviceAccountIssuer;
+  const issuers: TokenSettings["issuers"] = [first, ...others];
+  checkIssuers(issuers);
+  if (jwksUri !== undefined) checkJwksUri(jwksUri);
+  const given = file === undefined ? undefined : await readKeyFile(file, "private", signingKey);
+  const known = (await Promise.all(files.map((name) => readKeyFile(name, "public", publicKeys)))).flat();
+  let made = given;
+  const signing = () => (made ??= signingKey(own));
+  // the cluster's own key is not in the caller's files
+  let all: readonly PublicKey[] | undefined = given && known.length > 0 ? known : undefined;
+  const keys: TokenSettings["keys"] = { signing, public: () => (all ??= [signing(), ...known]) };
+  return { issuers, audiences: options.apiAudiences?.length ? options.apiAudiences : issuers, keys, jwksUri };
+}
+
+/** Labels a Secret whose token is used. If that fails, the token is still accepted. Source: legacyValidator.patchSecretWithLastUsedDate. */
+export const trackTokens =
+  (client: () => Client): TokenTracker =>
+  async ({ metadata: { namespace = "", name = "", uid } }, labels) => {
+    const secrets = client().resource({ group: "", version: "v1", resource: "secrets" });
+    await secrets.patch(namespace, name, "application/merge-patch+json", { metadata: { uid, labels } }).catch(() => {});
+  };

@@ -1,0 +1,53 @@
+/** Users who log in with a certificate from the cluster's own certificate authority. */
+import { generateKeyPairSync, X509Certificate } from "node:crypto";
+import { subjectOf } from "../../api/kinds/certificates/subject.js";
+import type { KeyAndCert } from "../../server/auth/ca.js";
+import { issueCertificate } from "../../server/auth/sign.js";
+import { validateCallOptions, isNonEmptyString, type OptionRule, stringList } from "../options/rules.js";
+
+export interface UserOptions {
+  readonly name: string;
+  readonly groups?: readonly string[];
+  /** How long the certificate is valid, by the cluster's clock; default: a year. */
+  readonly seconds?: number;
+}
+
+/** The certificate, key and kubeconfig of a user. */
+export interface UserCredential extends KeyAndCert {
+  readonly name: string;
+  readonly groups: readonly string[];
+  /** RFC 3339. */
+  readonly expires: string;
+}
+
+const OPTIONS: Readonly<Record<keyof UserOptions, OptionRule>> = {
+  name: { expected: "the name of the user", isValid: isNonEmptyString },
+  groups: stringList("groups"),
+  seconds: { expected: "a number of seconds", isValid: (value) => (typeof value === "number" || isNonEmptyString(value)) && Number.isFinite(Number(value)) },
+};
+
+/** Throws a TypeError for an option that would have no effect. */
+export function validateUserOptions(options: UserOptions): UserOptions {
+  validateCallOptions("user", options ?? {}, OPTIONS);
+  if (options?.name === undefined) throw new TypeError('user: who is it? Write user({ name: "jane" })');
+  return options;
+}
+
+const YEAR = 365 * 24 * 3600;
+const COMMON_NAME = "2.5.4.3";
+const ORGANIZATION = "2.5.4.10";
+
+/**
+ * Makes a key and a certificate. `now`: milliseconds since the epoch. Source of the usages: cmd/kubeadm/app/phases/kubeconfig
+ * newClientCertConfigFromKubeConfigSpec.
+ */
+export function issueClientCertificate(ca: KeyAndCert, { name, groups = [], seconds = YEAR }: UserOptions, now: number): UserCredential {
+  const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  const texts = new Map([
+    [COMMON_NAME, [name]],
+    [ORGANIZATION, [...new Set(groups)]],
+  ]);
+  const cert = issueCertificate(ca, { subject: subjectOf(texts), key: publicKey }, { usages: ["digital signature", "key encipherment", "client auth"], seconds, now });
+  const key = privateKey.export({ type: "pkcs8", format: "pem" }) as string;
+  return { name, groups: texts.get(ORGANIZATION) ?? [], expires: new Date(new X509Certificate(cert).validTo).toISOString(), cert, key };
+}

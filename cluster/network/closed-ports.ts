@@ -1,0 +1,61 @@
+/** Finds services whose pods do not listen at the target port. Only a connection shows this, because the programs decide which ports are open. */
+import type { Informers } from "../../client/index.js";
+import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
+import { say } from "../../client/component/phrase.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
+import type { StreamingRuntime } from "../../server/streams/pods.js";
+import { ENDPOINT_SLICES } from "../../client/api.js";
+
+const SERVICE_NAME = "kubernetes.io/service-name";
+
+/** The most endpoints that are tried for each port. */
+const MAX_PROBED_ENDPOINTS = 3;
+
+type ConnectToPort = StreamingRuntime["connect"];
+
+const isConnectionRefused = (connect: ConnectToPort, address: string, port: number): Promise<boolean> =>
+  connect(address, port).then(
+    (connection) => {
+      connection.destroy();
+      return false;
+    },
+    // a pod that does not answer may still listen, because something else can block the connection
+    ({ code }: NodeJS.ErrnoException) => code === "ECONNREFUSED",
+  );
+
+/** What `mockube why` says about a service whose endpoints refuse connections. */
+export async function explainClosedPorts(informers: Informers, connect: ConnectToPort, about: NamedObject): Promise<ControllerDecision[]> {
+  const { namespace = "", name } = about;
+  const slices = informers
+    .informer<EndpointSlice & KubeObject>(ENDPOINT_SLICES)
+    .list(namespace)
+    .filter(({ metadata }) => metadata.labels?.[SERVICE_NAME] === name);
+  const asked = new Map<number, Map<string, string>>();
+  for (const { endpoints, ports } of slices)
+    for (const { port, protocol = "TCP" } of ports ?? [])
+      for (const { addresses, conditions, targetRef } of endpoints ?? []) {
+        const address = addresses?.[0] ?? "";
+        if (port === undefined || protocol !== "TCP" || conditions?.ready === false) continue;
+        const places = asked.get(port) ?? new Map<string, string>();
+        if (places.size < MAX_PROBED_ENDPOINTS) places.set(address, targetRef?.name ?? address);
+        asked.set(port, places);
+      }
+  const found = [...asked].map(async ([port, places]): Promise<ControllerDecision[]> => {
+    const refusals = await Promise.all([...places].map(async ([address, pod]) => ((await isConnectionRefused(connect, address, port)) ? [pod] : [])));
+    const pods = refusals.flat();
+    if (pods.length === 0) return [];
+    return [
+      {
+        by: "kube-proxy",
+        of: about,
+        about,
+        state: say`leads to port ${port}, which is closed`,
+        because: say`nothing listens there in ${pods.join(", ")}`,
+        rule: "targetPort",
+        unblocks: say`its targetPort is a port at which its pods listen`,
+      },
+    ];
+  });
+  return (await Promise.all(found)).flat();
+}

@@ -1,0 +1,32 @@
+/** Finds the endpoints of a backend: ingress controllers connect to these directly, not to the address of the Service. */
+import type { Informers } from "../../../client/client.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type { ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
+import type { EndpointSlice } from "../../../api/kinds/schema/api/discovery.v1.js";
+import type { ServiceBackend } from "./table.js";
+import { ENDPOINT_SLICES, SERVICES } from "../../../client/api.js";
+
+const SERVICE_NAME = "kubernetes.io/service-name";
+const BY_SERVICE = "ingress/service";
+
+export interface BackendAddress {
+  readonly address: string;
+  readonly port: number;
+}
+
+export function createEndpointResolver(informers: Informers): (backend: ServiceBackend) => readonly BackendAddress[] {
+  const services = informers.informer(SERVICES);
+  const slices = informers.informer<EndpointSlice & KubeObject>(ENDPOINT_SLICES);
+  slices.addIndex(BY_SERVICE, ({ metadata }) => [`${metadata.namespace}/${metadata.labels?.[SERVICE_NAME]}`]);
+  return ({ namespace, name, port }) => {
+    const ports: ServicePort[] = services.get(namespace, name)?.spec?.ports ?? [];
+    const wanted = ports.find((one) => (port?.name ? one.name === port.name : one.port === port?.number));
+    if (!wanted) return [];
+    return slices.byIndex(BY_SERVICE, `${namespace}/${name}`).flatMap((slice) => {
+      const target = slice.ports?.find((one) => (one.name ?? "") === (wanted.name ?? ""))?.port;
+      if (target === undefined) return [];
+      const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
+      return ready.flatMap(({ addresses }) => (addresses?.[0] ? [{ address: addresses[0], port: target }] : []));
+    });
+  };
+}

@@ -1,0 +1,89 @@
+/** Serves Ingresses on ports of this machine, like ingress-nginx. */
+import { createServer, type RequestListener, type Server } from "node:http";
+import { createServer as createSecureServer } from "node:https";
+import type { AddressInfo } from "node:net";
+import { createSecureContext, type SecureContext } from "node:tls";
+import { routeUpgrades } from "../../../server/http/upgrade.js";
+import type { ControlPlane } from "../../control-plane.js";
+import type { ShutdownStack } from "../../shutdown-stack.js";
+import { createEndpointResolver } from "./endpoints.js";
+import { createGateway } from "./proxy.js";
+import { matchHost } from "./match.js";
+import { watchIngresses, ensureIngressClass, startIngressStatusUpdater } from "./status.js";
+import { type IngressHost, buildRoutingTable } from "./table.js";
+import { SECRETS } from "../../../client/api.js";
+
+export interface IngressSettings {
+  /** The port for HTTP; 0: any free port. */
+  readonly port: number;
+  /** The port for HTTPS, with the certificates that Ingresses name. Absent: no HTTPS. */
+  readonly tlsPort?: number;
+}
+
+export type IngressPorts = Required<Pick<IngressSettings, "port">> & Pick<IngressSettings, "tlsPort">;
+
+/** Only for clients on this machine, even if the API server listens on other addresses. */
+const HOST = "127.0.0.1";
+
+const listen = (server: Server, port: number): Promise<number> =>
+  new Promise((resolve, reject) => {
+    server.once("error", reject);
+    server.listen({ host: HOST, port }, () => {
+      server.off("error", reject);
+      resolve((server.address() as AddressInfo).port);
+    });
+  });
+
+/** Error: the operating system's. */
+export async function openIngress(plane: ControlPlane, { port, tlsPort }: IngressSettings, shutdown: ShutdownStack): Promise<IngressPorts> {
+  const { informers, pods, client, context, common } = plane;
+  await ensureIngressClass(client);
+  const known = watchIngresses(informers);
+  shutdown.add(startIngressStatusUpdater(context, known));
+  let sites: ReadonlyMap<string, IngressHost> | undefined;
+  shutdown.add(
+    known.follow(() => {
+      sites = undefined;
+    }),
+  );
+  const table = (): ReadonlyMap<string, IngressHost> => (sites ??= buildRoutingTable(known.ingresses.list().filter(known.isOurs)));
+  let securePort: number | undefined;
+  const gateway = createGateway({
+    sites: table,
+    endpoints: createEndpointResolver(informers),
+    connect: (address, at) => pods?.serving.connect(address, at) ?? Promise.reject(new Error("no pod runs here")),
+    securePort: () => securePort,
+  });
+  const open = async (make: (serve: RequestListener) => Server, at: number, isSecure: boolean): Promise<number> => {
+    const serve: RequestListener = (request, response) => void gateway(request, response, isSecure).catch(() => response.destroy());
+    const server = make(serve);
+    server.requestTimeout = 0;
+    routeUpgrades(server, serve);
+    const found = await listen(server, at);
+    shutdown.add(() => {
+      server.close();
+      server.closeAllConnections();
+    });
+    return found;
+  };
+  /** The certificate that an Ingress names for a host; undefined: the cluster's own certificate is used. */
+  const certificateOf = (host: string): SecureContext | undefined => {
+    const [namespace = "", name = ""] = matchHost(table(), host.toLowerCase())?.secret?.split("/") ?? [];
+    const data = informers.informer(SECRETS).get(namespace, name)?.data ?? {};
+    const [cert, key] = ["tls.crt", "tls.key"].map((one) => Buffer.from(data[one] ?? "", "base64"));
+    return cert?.length && key?.length ? createSecureContext({ cert, key }) : undefined;
+  };
+  if (tlsPort !== undefined) {
+    const { cert, key } = common.credentials.certificates.server;
+    const SNICallback = (host: string, done: (error: Error | null, context?: SecureContext) => void): void => {
+      try {
+        done(null, certificateOf(host));
+      } catch {
+        // the Secret does not contain a valid certificate and key
+        done(null);
+      }
+    };
+    securePort = await open((serve) => createSecureServer({ cert, key, SNICallback }, serve), tlsPort, true);
+  }
+  return { port: await open(createServer, port, false), tlsPort: securePort };
+}

@@ -1,0 +1,61 @@
+/** Finds the rule for a request. Pure. */
+import { goRegExp, RegExpError } from "../../../api/regexp/index.js";
+import { ANY_HOST, type ServiceBackend, type IngressPath, type IngressHost, toWildcard } from "./table.js";
+
+/** The rules of a host: its own, those of a wildcard for its first label, or those without a host. */
+export function matchHost(sites: ReadonlyMap<string, IngressHost>, host: string): IngressHost | undefined {
+  return sites.get(host) ?? sites.get(toWildcard(host)) ?? sites.get(ANY_HOST);
+}
+
+/** Common ends of path patterns, and the groups that `rewrite-target` can use from each. */
+const PATTERN_SUFFIXES: readonly (readonly [end: string, groups: (rest: string) => readonly string[] | undefined])[] = [
+  ["(/|$)(.*)", (rest) => (rest === "" ? ["", ""] : rest.startsWith("/") ? ["/", rest.slice(1)] : undefined)],
+  ["/?(.*)", (rest) => [rest.replace(/^\//, "")]],
+  ["/(.*)", (rest) => (rest.startsWith("/") ? [rest.slice(1)] : undefined)],
+  ["(.*)", (rest) => [rest]],
+];
+
+/** The groups of the match; undefined if the path does not match. nginx ignores case in patterns. */
+function matchPattern(pattern: string, path: string): readonly string[] | undefined {
+  const known = PATTERN_SUFFIXES.find(([end]) => pattern.endsWith(end));
+  const start = known ? pattern.slice(0, -known[0].length) : pattern;
+  if (/^[\w/.~%-]*$/.test(start)) {
+    if (!path.toLowerCase().startsWith(start.toLowerCase())) return undefined;
+    return known ? known[1](path.slice(start.length)) : [];
+  }
+  try {
+    return goRegExp(`(?i)^${pattern}`).test(path) ? [] : undefined;
+  } catch (error) {
+    if (error instanceof RegExpError) return undefined;
+    throw error;
+  }
+}
+
+function matchPath({ matches, path: wanted }: IngressPath, path: string): readonly string[] | undefined {
+  const isMatch = {
+    exact: () => path === wanted,
+    elements: () => path === wanted || path.startsWith(wanted.endsWith("/") ? wanted : `${wanted}/`) || `${path}/` === wanted,
+    text: () => path.startsWith(wanted),
+    pattern: () => false,
+  };
+  if (matches === "pattern") return matchPattern(wanted, path);
+  return isMatch[matches]() ? [] : undefined;
+}
+
+export interface IngressRoute {
+  readonly backend: ServiceBackend;
+  readonly largestBody: number;
+  /** The path for the backend, if it differs from that of the request. */
+  readonly target?: string;
+}
+
+/** `path`: unescaped. Undefined if no rule matches. */
+export function matchRoute(site: IngressHost | undefined, path: string): IngressRoute | undefined {
+  for (const location of site?.locations ?? []) {
+    const groups = matchPath(location, path);
+    if (!groups) continue;
+    const { backend, target, largestBody } = location;
+    return backend && { backend, largestBody, target: target?.replace(/\$(\d)/g, (_, number) => groups[Number(number) - 1] ?? "") };
+  }
+  return site?.fallback;
+}

@@ -1,0 +1,154 @@
+/** Answers as ingress-nginx does. Source: its rootfs/etc/nginx/template/nginx.tmpl. */
+import { randomBytes } from "node:crypto";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Duplex } from "node:stream";
+import path from "node:path";
+import { escapePath } from "../../../api/machinery/url.js";
+import { pageOf } from "../../../containers/images/nginx/texts.js";
+import { sendProxyRequest } from "../../../server/proxy/exchange.js";
+import { type ProxyHeaders, parseRawHeaders, removeHopByHop } from "../../../server/proxy/headers.js";
+import { type UpgradeConnection, getUpgradeConnection } from "../../../server/http/upgrade.js";
+import { pipeConnections } from "../../../server/proxy/upgrade.js";
+import type { BackendAddress } from "./endpoints.js";
+import { matchHost, type IngressRoute, matchRoute } from "./match.js";
+import { DEFAULT_MAX_BODY_BYTES, type ServiceBackend, type IngressHost } from "./table.js";
+
+interface GatewayOptions {
+  sites(): ReadonlyMap<string, IngressHost>;
+  endpoints(backend: ServiceBackend): readonly BackendAddress[];
+  connect(address: string, port: number): Promise<Duplex>;
+  /** The port for HTTPS; undefined if there is none. */
+  securePort(): number | undefined;
+}
+
+interface IngressRequest {
+  readonly host: string;
+  readonly path: string;
+  readonly query: string;
+}
+
+/** The path as nginx compares it: unescaped, without `..` and double slashes. */
+function parseRequestTarget({ headers, url = "/" }: IncomingMessage): IngressRequest | undefined {
+  const at = url.indexOf("?");
+  const [given, query] = at < 0 ? [url, ""] : [url.slice(0, at), url.slice(at)];
+  try {
+    const host = (headers.host ?? "").toLowerCase().replace(/:\d*$/, "");
+    return given.startsWith("/") ? { host, path: path.posix.normalize(decodeURIComponent(given)), query } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function sendErrorPage(response: ServerResponse, status: number, headers: Readonly<Record<string, string>> = {}): void {
+  const page = pageOf(status, "nginx");
+  response.writeHead(status, { "Content-Type": "text/html", "Content-Length": Buffer.byteLength(page), ...headers });
+  response.end(page);
+}
+
+/** How long a client may go on sending a body that is refused. Source: nginx's `lingering_time`. */
+const LINGERING_MS = 30_000;
+
+/** Answers at once, and closes the connection when the client has stopped to send: else the client might not see the answer. */
+function sendPayloadTooLarge(request: IncomingMessage, response: ServerResponse): void {
+  const page = pageOf(413, "nginx");
+  response.writeHead(413, { "Content-Type": "text/html", "Content-Length": Buffer.byteLength(page), Connection: "close" });
+  if (request.readableEnded) return void response.end(page);
+  response.write(page);
+  const timer = setTimeout(() => request.destroy(), LINGERING_MS).unref();
+  request.once("close", () => clearTimeout(timer));
+  request.once("end", () => response.end()).resume();
+}
+
+function upstreamHeaders({ rawHeaders, headers, socket }: IncomingMessage, isSecure: boolean, port: number, isUpgrade: boolean): ProxyHeaders {
+  const own = parseRawHeaders(rawHeaders);
+  const protocol = own.get("Upgrade");
+  removeHopByHop(own);
+  if (isUpgrade && protocol) own.set("Upgrade", protocol).set("Connection", ["upgrade"]);
+  if (headers["transfer-encoding"]) own.set("Transfer-Encoding", ["chunked"]);
+  const client = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, "") ?? "";
+  const scheme = isSecure ? "https" : "http";
+  const before = own.get("X-Forwarded-For");
+  if (before) own.set("X-Original-Forwarded-For", before);
+  const said = {
+    "X-Request-Id": headers["x-request-id"]?.toString() ?? randomBytes(16).toString("hex"),
+    "X-Real-Ip": client,
+    "X-Forwarded-For": client,
+    "X-Forwarded-Host": headers.host ?? "",
+    "X-Forwarded-Port": String(port),
+    "X-Forwarded-Proto": scheme,
+    "X-Forwarded-Scheme": scheme,
+    "X-Scheme": scheme,
+  };
+  for (const [name, value] of Object.entries(said)) own.set(name, [value]);
+  return own;
+}
+
+/** Connects to the first endpoint that accepts. Each request begins with another endpoint. */
+async function dialUpstream(places: readonly BackendAddress[], turn: number, connect: GatewayOptions["connect"]): Promise<Duplex | undefined> {
+  for (let i = 0; i < places.length; i++) {
+    const { address, port } = places[(turn + i) % places.length] as BackendAddress;
+    const connection = await connect(address, port).catch(() => undefined);
+    if (connection) return connection;
+  }
+  return undefined;
+}
+
+export function createGateway({ sites, endpoints, connect, securePort }: GatewayOptions) {
+  let turn = 0;
+  const proxyRequest = async (request: IncomingMessage, response: ServerResponse, isSecure: boolean, query: string, route: IngressRoute): Promise<void> => {
+    const upgrade = getUpgradeConnection(request);
+    const places = endpoints(route.backend);
+    if (places.length === 0) return sendErrorPage(response, 503);
+    const connection = await dialUpstream(places, turn++, connect);
+    if (!connection) return sendErrorPage(response, 502);
+    const target = route.target === undefined ? (request.url ?? "/") : escapePath(route.target || "/") + query;
+    const headers = upstreamHeaders(request, isSecure, request.socket.localPort ?? 0, upgrade !== undefined);
+    const asked = sendProxyRequest(connection, { method: request.method ?? "GET", target, headers });
+    response.once("close", () => asked.request.destroy());
+    request.on("error", () => asked.request.destroy());
+    let size = 0;
+    const count = (part: Buffer): void => {
+      size += part.length;
+      if (size <= route.largestBody) return;
+      request.off("data", count).unpipe();
+      asked.request.destroy();
+      if (response.headersSent) response.destroy();
+    };
+    if (upgrade) asked.request.end();
+    else request.on("data", count).pipe(asked.request);
+    const answer = await asked.answer.catch(() => undefined);
+    if (size > route.largestBody) return sendPayloadTooLarge(request, response);
+    if (!answer) return sendErrorPage(response, 502);
+    const back = parseRawHeaders("response" in answer ? answer.response.rawHeaders : answer.rawHeaders);
+    if ("response" in answer) {
+      if (!upgrade) return void answer.connection.destroy();
+      return completeUpgrade(response, upgrade, answer.connection, answer.head, back);
+    }
+    removeHopByHop(back);
+    for (const name of ["Server", "X-Powered-By"]) back.delete(name);
+    for (const [name, values] of back) response.setHeader(name, values);
+    response.writeHead(answer.statusCode ?? 502);
+    response.flushHeaders();
+    answer.on("error", () => response.destroy());
+    answer.pipe(response);
+  };
+  return async (request: IncomingMessage, response: ServerResponse, isSecure: boolean): Promise<void> => {
+    const wanted = parseRequestTarget(request);
+    if (!wanted) return sendErrorPage(response, 400);
+    const site = matchHost(sites(), wanted.host);
+    const route = matchRoute(site, wanted.path);
+    if (Number(request.headers["content-length"] ?? 0) > (route?.largestBody ?? DEFAULT_MAX_BODY_BYTES)) return sendPayloadTooLarge(request, response);
+    const port = securePort();
+    if (site?.isRedirected && !isSecure && port !== undefined)
+      return sendErrorPage(response, 308, { Location: `https://${wanted.host}${port === 443 ? "" : `:${port}`}${request.url}` });
+    return route ? proxyRequest(request, response, isSecure, wanted.query, route) : sendErrorPage(response, 404);
+  };
+}
+
+function completeUpgrade(response: ServerResponse, { socket, head }: UpgradeConnection, connection: Duplex, first: Buffer, headers: ProxyHeaders): void {
+  const lines = [...headers].flatMap(([name, values]) => values.map((value) => `${name}: ${value}\r\n`));
+  response.detachSocket(socket);
+  socket.write(Buffer.concat([Buffer.from(`HTTP/1.1 101 Switching Protocols\r\n${lines.join("")}\r\n`, "latin1"), first]));
+  socket.on("close", () => connection.destroy());
+  pipeConnections(socket, head, connection);
+}

@@ -1,0 +1,72 @@
+/** Decides by class which Ingresses are served, and sets the address in their status. */
+import type { Client, Informers, ResourceRef } from "../../../client/client.js";
+import { type WithObjectMeta, keyOf, splitKey } from "../../../client/api.js";
+import { createWorkQueue } from "../../../client/workqueue/work-queue.js";
+import type { ControllerContext } from "../../../client/component/types.js";
+import { isDefaultIngressClass } from "../../../api/kinds/networking/ingressclass/index.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type { Ingress, IngressClass } from "../../../api/kinds/schema/api/networking.v1.js";
+
+const ref = (resource: string): ResourceRef => ({ group: "networking.k8s.io", version: "v1", resource });
+const INGRESSES = ref("ingresses");
+const CLASSES = ref("ingressclasses");
+
+/** The class of ingress-nginx, because requests are answered as ingress-nginx does. */
+const CONTROLLER = "k8s.io/ingress-nginx";
+const NAME = "nginx";
+const OLD_ANNOTATION = "kubernetes.io/ingress.class";
+/** kubectl shows it in the column ADDRESS. */
+const ADDRESS = { hostname: "localhost" };
+
+/** Makes the class if it is missing. It becomes the default if there is no other default class. */
+export async function ensureIngressClass(client: Client): Promise<void> {
+  const classes = client.resource<WithObjectMeta<IngressClass>>(CLASSES);
+  const { items } = await classes.list("");
+  if (items.some(({ metadata, spec }) => spec?.controller === CONTROLLER || metadata.name === NAME)) return;
+  const isDefault = !items.some((one) => isDefaultIngressClass(one as KubeObject));
+  const annotations = isDefault ? { "ingressclass.kubernetes.io/is-default-class": "true" } : undefined;
+  await classes.create("", { metadata: { name: NAME, annotations }, spec: { controller: CONTROLLER } });
+}
+
+/** The Ingresses that mockube serves: those of this class, and those without a class. */
+export function watchIngresses(informers: Informers) {
+  const ingresses = informers.informer<WithObjectMeta<Ingress>>(INGRESSES);
+  const classes = informers.informer<WithObjectMeta<IngressClass>>(CLASSES);
+  const isOurs = ({ metadata, spec }: WithObjectMeta<Ingress>): boolean => {
+    const name = spec?.ingressClassName ?? metadata.annotations?.[OLD_ANNOTATION];
+    return name === undefined || classes.get("", name)?.spec?.controller === CONTROLLER;
+  };
+  return {
+    ingresses,
+    isOurs,
+    /** Calls `changed` when an Ingress or a class has changed. */
+    follow(changed: () => void): () => void {
+      const handler = { add: changed, update: changed, delete: changed };
+      const stops = [ingresses.handle(handler), classes.handle(handler)];
+      return () => {
+        for (const stop of stops) stop();
+      };
+    },
+  };
+}
+
+/** Writes the address into the status of the Ingresses. */
+export function startIngressStatusUpdater(ctx: ControllerContext, { ingresses, isOurs }: ReturnType<typeof watchIngresses>): () => void {
+  const client = ctx.client.resource<WithObjectMeta<Ingress>>(INGRESSES);
+  const queue = createWorkQueue(ctx, {
+    name: "ingress",
+    async reconcile(key) {
+      const { namespace, name } = splitKey(key);
+      const ingress = ingresses.get(namespace, name);
+      if (!ingress || !isOurs(ingress) || ingress.status?.loadBalancer?.ingress?.length) return;
+      const change = (now: WithObjectMeta<Ingress>): WithObjectMeta<Ingress> => ({ ...now, status: { ...now.status, loadBalancer: { ingress: [ADDRESS] } } });
+      await client.modify(namespace, name, change, { subresource: "status" });
+    },
+  });
+  const add = (ingress: WithObjectMeta<Ingress>): void => queue.add(keyOf(ingress));
+  const off = ingresses.handle({ add, update: add });
+  return () => {
+    off();
+    queue.stop();
+  };
+}

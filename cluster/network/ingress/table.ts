@@ -1,0 +1,118 @@
+/** Combines the rules of all Ingresses by host. Pure. Source: ingress-nginx internal/ingress/controller getBackendServers, template buildLocation. */
+import type { Ingress, IngressBackend, IngressServiceBackend } from "../../../api/kinds/schema/api/networking.v1.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type { WithObjectMeta } from "../../../client/api.js";
+
+export interface ServiceBackend extends IngressServiceBackend {
+  readonly namespace: string;
+}
+
+export interface IngressPath {
+  readonly path: string;
+  /** text: the path begins with this text. elements: it begins with these path elements. pattern: its beginning matches a regular expression. */
+  readonly matches: "exact" | "elements" | "text" | "pattern";
+  /** Undefined if the backend is not a Service. */
+  readonly backend: ServiceBackend | undefined;
+  /** The path for the backend, from `rewrite-target`. */
+  readonly target?: string;
+  /** In bytes, from `proxy-body-size`. */
+  readonly largestBody: number;
+}
+
+export interface IngressHost {
+  /** The first location that matches is used. */
+  readonly locations: readonly IngressPath[];
+  /** For paths that match no location. */
+  readonly fallback?: Pick<IngressPath, "largestBody"> & { readonly backend: ServiceBackend };
+  /** `namespace/name` of the Secret with the certificate. */
+  readonly secret?: string;
+  readonly isRedirected: boolean;
+}
+
+/** The key for rules without a host. */
+export const ANY_HOST = "";
+
+const ANNOTATION = "nginx.ingress.kubernetes.io/";
+const MATCHES = { Exact: "exact", Prefix: "elements", ImplementationSpecific: "text" } as const;
+
+const toServiceBackend = ({ metadata }: WithObjectMeta<Ingress>, { service }: IngressBackend): ServiceBackend | undefined =>
+  service && { ...service, namespace: metadata.namespace ?? "" };
+
+const creationSortKey = ({ metadata }: KubeObject): string => `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
+
+/** `*.example.com` for `a.example.com`. */
+export const toWildcard = (host: string): string => host.replace(/^[^.]+/, "*");
+
+/** Source: config.go, the default of `proxy-body-size`. */
+export const DEFAULT_MAX_BODY_BYTES = 2 ** 20;
+const UNITS: Readonly<Record<string, number>> = { "": 1, k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
+
+/** 0 means no limit. nginx does not get a text that it would not understand. Source: template.go isValidByteSize. */
+function parseBodySize(size: string | undefined): number {
+  const [, digits, unit = ""] = /^(\d+)([kmg]?)$/i.exec(size?.trim() ?? "") ?? [];
+  if (digits === undefined) return DEFAULT_MAX_BODY_BYTES;
+  return Number(digits) * (UNITS[unit.toLowerCase()] ?? 1) || Number.POSITIVE_INFINITY;
+}
+
+interface FoundPath extends Omit<IngressPath, "matches"> {
+  readonly type: keyof typeof MATCHES;
+  readonly isPattern: boolean;
+}
+
+/** In the order in which nginx looks at them: exact paths come first, then the longest ones. */
+function sortLocations(found: readonly FoundPath[]): IngressPath[] {
+  if (!found.some(({ isPattern }) => isPattern)) {
+    const rank = ({ matches, path }: IngressPath): number => (matches === "exact" ? 1e6 : 0) + path.length;
+    return found.map(({ type, isPattern: _, ...rest }) => ({ ...rest, matches: MATCHES[type] })).sort((a, b) => rank(b) - rank(a));
+  }
+  // One pattern turns all paths of the host into patterns. Source: template.go enforceRegexModifier, location.go updateServerLocations.
+  const isBeside = ({ path, type, isPattern }: FoundPath): boolean =>
+    type === "Prefix" && !isPattern && !path.endsWith("/") && found.some((one) => one.type === "Exact" && one.path === path);
+  return found
+    .toSorted((a, b) => b.path.length - a.path.length || (a.path < b.path ? 1 : a.path > b.path ? -1 : 0))
+    .map((one) => {
+      const { type: _, isPattern: __, ...rest } = one;
+      return { ...rest, path: isBeside(one) ? `${one.path}/` : one.path, matches: "pattern" };
+    });
+}
+
+interface IngressHostBuilder {
+  found: FoundPath[];
+  fallback?: IngressHost["fallback"];
+  secret?: string;
+  isRedirected: boolean;
+}
+
+/** The rules by host. If several Ingresses have the same path, the oldest wins. */
+export function buildRoutingTable(ingresses: readonly WithObjectMeta<Ingress>[]): ReadonlyMap<string, IngressHost> {
+  const sites = new Map<string, IngressHostBuilder>();
+  const getOrAddHost = (host: string): IngressHostBuilder => {
+    const site = sites.get(host) ?? { found: [], isRedirected: false };
+    sites.set(host, site);
+    return site;
+  };
+  for (const ingress of ingresses.toSorted((a, b) => (creationSortKey(a) < creationSortKey(b) ? -1 : 1))) {
+    const { rules = [], tls = [], defaultBackend } = ingress.spec ?? {};
+    const annotation = (what: string): string | undefined => ingress.metadata.annotations?.[ANNOTATION + what];
+    const target = annotation("rewrite-target");
+    const largestBody = parseBodySize(annotation("proxy-body-size"));
+    const rest = defaultBackend && toServiceBackend(ingress, defaultBackend);
+    const fallback = rest && { backend: rest, largestBody };
+    if (fallback && rules.length === 0) getOrAddHost(ANY_HOST).fallback ??= fallback;
+    for (const { host = ANY_HOST, http } of rules) {
+      const site = getOrAddHost(host);
+      if (fallback) site.fallback ??= fallback;
+      const secure = tls.find(({ hosts = [] }) => hosts.length === 0 || hosts.includes(host) || hosts.includes(toWildcard(host)));
+      if (secure?.secretName) site.secret ??= `${ingress.metadata.namespace}/${secure.secretName}`;
+      if (secure) site.isRedirected ||= annotation("ssl-redirect") !== "false";
+      for (const { path = "/", pathType, backend } of http?.paths ?? []) {
+        const type = pathType as keyof typeof MATCHES;
+        if (site.found.some((one) => one.path === path && one.type === type)) continue;
+        const isRewritten = (target || path) !== path;
+        const isPattern = isRewritten || annotation("use-regex") === "true";
+        site.found.push({ path, type, isPattern, backend: toServiceBackend(ingress, backend), ...(isRewritten && { target }), largestBody });
+      }
+    }
+  }
+  return new Map([...sites].map(([host, { found, ...site }]) => [host, { ...site, locations: sortLocations(found) }]));
+}

@@ -1,0 +1,128 @@
+/** Opens the node ports of services on this machine: a request to 127.0.0.1:30080 is answered as if it had reached a node of the cluster. */
+import type { Duplex } from "node:stream";
+import type { Socket } from "node:net";
+import type { Informers } from "../../client/client.js";
+import { type Node, NODES, SERVICES } from "../../client/api.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { ServicePort, ServiceSpec } from "../../api/kinds/schema/api/core.v1.js";
+import { internalAddress } from "../../kubelet/addresses.js";
+import type { Datagrams } from "../../containers/container.js";
+import type { StreamingRuntime } from "../../server/streams/pods.js";
+import { type DatagramFlow, listenUdp } from "./udp-listener.js";
+import { type ListeningPort, listenTcp } from "./tcp-listener.js";
+
+const LOOPBACK = "127.0.0.1";
+
+interface PublishOptions {
+  readonly informers: Informers;
+  readonly connect: StreamingRuntime["connect"];
+  /** Opens a UDP port in the cluster's network, for a client outside of it. */
+  bind(hear: (message: Uint8Array) => void): Datagrams;
+  /** Called for each port that cannot be opened. */
+  warn(line: string): void;
+}
+
+/** Copies data in both directions until both sides have ended. An error on one side closes the other. */
+function pipeBothWays(socket: Socket, inner: Duplex): void {
+  const ends = [
+    [socket, inner],
+    [inner, socket],
+  ] as const;
+  for (const [one, other] of ends) {
+    one.on("error", () => other.destroy());
+    // the last data may still be on its way
+    one.on("close", () => one.readableEnded || other.destroy());
+    one.pipe(other);
+  }
+}
+
+interface PublishedPort {
+  readonly protocol: string;
+  readonly nodePort: number;
+}
+
+/** The node ports by protocol and number: services can use the same number for TCP and UDP. */
+const nodePortsByKey = (service: KubeObject | undefined): ReadonlyMap<string, PublishedPort> =>
+  new Map(
+    ((service?.spec?.ports ?? []) as readonly ServicePort[]).flatMap(({ nodePort, protocol = "TCP" }) =>
+      nodePort && (protocol === "TCP" || protocol === "UDP") ? [[`${protocol} ${nodePort}`, { protocol, nodePort }]] : [],
+    ),
+  );
+
+interface NodePortPublisher {
+  /** Resolves when the ports of all current services are open. */
+  settled(): Promise<void>;
+  stop(): void;
+}
+
+export function publishNodePorts({ informers, connect, bind, warn }: PublishOptions): NodePortPublisher {
+  const nodes = informers.informer<Node>(NODES);
+  const services = informers.informer<KubeObject>(SERVICES);
+  const open = new Map<string, Promise<ListeningPort | undefined>>();
+
+  /** Connects through the first node that accepts: with externalTrafficPolicy Local, some nodes refuse. */
+  const dialNodePort = async (port: number): Promise<Duplex> => {
+    let problem: unknown = new Error("there is no node");
+    for (const node of nodes.list())
+      try {
+        return await connect(internalAddress(node) ?? "", port);
+      } catch (error) {
+        problem = error;
+      }
+    throw problem;
+  };
+  const enter = async (socket: Socket, port: number): Promise<void> => {
+    try {
+      const inner = await dialNodePort(port);
+      if (socket.destroyed) inner.destroy();
+      else pipeBothWays(socket, inner);
+    } catch {
+      socket.resetAndDestroy();
+    }
+  };
+  /** The target of datagrams. With externalTrafficPolicy Local, only some nodes accept them, but the cluster IP leads to the same endpoints. */
+  const udpTarget = (service: KubeObject | undefined, nodePort: number): readonly [address: string, port: number] => {
+    const { externalTrafficPolicy, clusterIP = "", ports = [] } = (service?.spec ?? {}) as ServiceSpec;
+    if (externalTrafficPolicy !== "Local") return [internalAddress(nodes.list()[0]) ?? "", nodePort];
+    return [clusterIP, ports.find((one) => one.nodePort === nodePort && one.protocol === "UDP")?.port ?? 0];
+  };
+  const flow = ({ metadata: { namespace = "", name = "" } }: KubeObject, nodePort: number, answer: (message: Uint8Array) => void): DatagramFlow => {
+    const inner = bind(answer);
+    const place = udpTarget(services.get(namespace, name), nodePort);
+    return { send: (message) => inner.send(message, ...place), close: () => inner.close() };
+  };
+  const add = (service: KubeObject, key: string, { protocol, nodePort }: PublishedPort): void => {
+    if (open.has(key)) return;
+    const { namespace, name } = service.metadata;
+    const failed = ({ code, message }: NodeJS.ErrnoException): undefined => {
+      const why = code === "EADDRINUSE" ? "another program of this machine has it" : message;
+      warn(`the node port ${nodePort} of service ${namespace}/${name} is not open on ${LOOPBACK}: ${why}`);
+    };
+    const opening =
+      protocol === "UDP"
+        ? listenUdp(LOOPBACK, nodePort, (answer) => flow(service, nodePort, answer))
+        : listenTcp(LOOPBACK, nodePort, (socket) => enter(socket, nodePort));
+    open.set(key, opening.catch(failed));
+  };
+  const remove = (key: string): void => {
+    void open.get(key)?.then((listener) => listener?.close());
+    open.delete(key);
+  };
+  const change = (service: KubeObject | undefined, old: KubeObject | undefined): void => {
+    const wanted = nodePortsByKey(service);
+    for (const key of nodePortsByKey(old).keys()) if (!wanted.has(key)) remove(key);
+    for (const [key, port] of wanted) add(service as KubeObject, key, port);
+  };
+  const unhandle = services.handle({
+    add: (service) => change(service, undefined),
+    update: (service, old) => change(service, old),
+    delete: (service) => change(undefined, service),
+  });
+  return {
+    settled: async () => void (await Promise.all(open.values())),
+    stop() {
+      unhandle();
+      for (const key of [...open.keys()]) remove(key);
+    },
+  };
+}

@@ -1,0 +1,62 @@
+/** Serves the kubelets' API at the addresses of their nodes. */
+import type { Informers } from "../../client/client.js";
+import { CLAIMS, keyOf, NODES, type Node, type PersistentVolume, type PersistentVolumeClaim, PODS, type Pod, VOLUMES } from "../../client/api.js";
+import { indexByNode } from "../../client/helpers/pod-util.js";
+import { quantityValue } from "../../api/machinery/quantity.js";
+import { isStopped, KUBELET_PORT } from "../../kubelet/node/status.js";
+import type { KubeletHost } from "../../kubelet/server/host.js";
+import type { InProcessConnection } from "../../server/http/tls-terminator.js";
+import { API_ADDRESS } from "../components/bootstrap.js";
+import { createKubeletServer, type KubeletServer, type KubeletServerOptions } from "./kubelet-server.js";
+
+const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
+
+interface NodeHost extends Omit<KubeletHost, "node" | "pods" | "room"> {
+  /** The number of bytes that a PersistentVolume contains. */
+  usedBy(volume: string): number;
+}
+
+export interface NodeServers {
+  /** Accepts connections for the kubelet at an address; undefined if no running kubelet has it. */
+  at(address: string, port: number): ((connection: InProcessConnection) => void) | undefined;
+  /** The server of a node's kubelet. */
+  of(node: string): KubeletServer;
+}
+
+export function createNodeServers(informers: () => Informers, options: KubeletServerOptions, { usedBy, ...around }: NodeHost): NodeServers {
+  const nodes = (): readonly Node[] => informers().informer<Node>(NODES).list();
+  const room: KubeletHost["room"] = (namespace, claim) => {
+    const name = informers().informer<PersistentVolumeClaim>(CLAIMS).get(namespace, claim)?.spec?.volumeName ?? "";
+    const volume = informers().informer<PersistentVolume>(VOLUMES).get("", name);
+    const { capacity, hostPath, local } = volume?.spec ?? {};
+    // a volume with a path from the user is a part of the node's disk
+    const isOwn = !(hostPath ?? local) || volume?.metadata.annotations?.[PROVISIONED_BY] !== undefined;
+    return capacity?.storage && isOwn ? { capacity: quantityValue(String(capacity.storage)), used: usedBy(name) } : undefined;
+  };
+  /** The servers by the names of their nodes. Each is made with its first connection. */
+  const servers = new Map<string, KubeletServer>();
+  const hostOf = (name: string): KubeletHost | undefined => {
+    const node = informers().informer<Node>(NODES).get("", name);
+    if (!node) servers.delete(name);
+    const pods = indexByNode(informers().informer<Pod>(PODS));
+    return node && { ...around, room, node, pods: [...pods(name)].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)) };
+  };
+  const serverOf = (name: string): KubeletServer => {
+    const known = servers.get(name) ?? createKubeletServer(() => hostOf(name), options);
+    servers.set(name, known);
+    return known;
+  };
+  return {
+    at(address, port) {
+      if (port !== KUBELET_PORT) return undefined;
+      const node = nodes().find(({ status }) => status?.addresses?.some((one) => one.address === address));
+      if (!node || isStopped(node)) return undefined;
+      return (connection) => {
+        const server = serverOf(node.metadata.name ?? "");
+        if (connection.remoteAddress === API_ADDRESS) server.trust(connection);
+        else server.enter(connection);
+      };
+    },
+    of: serverOf,
+  };
+}

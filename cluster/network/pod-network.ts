@@ -1,0 +1,95 @@
+/** The cluster's network as pods see it: services, policies, the API server and DNS. */
+import type { Duplex } from "node:stream";
+import type { Informers } from "../../client/client.js";
+import type { DecisionJournal } from "../../client/component/journal.js";
+import { type Addresses, createAddresses } from "../../kubelet/addresses.js";
+import { createPolicies, NAME_SERVER, type Policies } from "../../kubelet/policies/index.js";
+import { createProxy, type ServiceProxy } from "../../kubelet/proxy.js";
+import { createProxyPorts, isProxyPort } from "../../kubelet/proxy-server.js";
+import type { ContainersOptions } from "../../containers/runtime.js";
+import type { InProcessConnection } from "../../server/http/tls-terminator.js";
+import { API_ADDRESS } from "../components/bootstrap.js";
+import { serveProxyPorts } from "./proxy-servers.js";
+
+/** Where a server accepts connections from within this process. */
+export interface InProcessListener {
+  /** The same port as for external clients. */
+  readonly port: number;
+  /** The addresses in the endpoints of default/kubernetes; absent: API_ADDRESS. */
+  addresses?(): readonly string[];
+  enter(connection: InProcessConnection): void;
+}
+
+interface NetworkOptions {
+  informers(): Informers;
+  readonly journal: DecisionJournal;
+  /** Chooses one of a service's pods. */
+  readonly random: () => number;
+  now(): number;
+  api(): InProcessListener | undefined;
+  /** The pod with this address, if its status does not show the address yet. */
+  early(address: string): { readonly namespace: string; readonly name: string } | undefined;
+  /** The address of DNS for pods. */
+  readonly names: string;
+  ask(message: Uint8Array): Promise<Uint8Array | undefined>;
+}
+
+interface ClusterNetwork {
+  readonly options: Required<Pick<ContainersOptions, "ask" | "route" | "host" | "lets" | "answers">>;
+  stop(): void;
+}
+
+/** DNS over TCP: the length precedes each message. Source: RFC 1035, 4.2.2. */
+export function serveNames(connection: Duplex, ask: NetworkOptions["ask"]): void {
+  let rest = Buffer.alloc(0);
+  connection.on("error", () => connection.destroy());
+  connection.on("end", () => connection.end());
+  connection.on("data", async (bytes: Buffer) => {
+    rest = Buffer.concat([rest, bytes]);
+    while (rest.length >= 2 && rest.length >= 2 + rest.readUInt16BE()) {
+      const end = 2 + rest.readUInt16BE();
+      const message = rest.subarray(2, end);
+      rest = rest.subarray(end);
+      const answer = await ask(message);
+      if (!answer || connection.writableEnded) continue;
+      const length = Buffer.alloc(2);
+      length.writeUInt16BE(answer.length);
+      connection.write(Buffer.concat([length, answer]));
+    }
+  });
+}
+
+const isDnsAddress = (address: string, port: number): boolean => address === NAME_SERVER.address && port === NAME_SERVER.port;
+
+export function createNetwork({ informers, names, ask, api, early, ...rest }: NetworkOptions): ClusterNetwork {
+  let parts: { readonly proxy: ServiceProxy; readonly policies: Policies; readonly servers: ReturnType<typeof serveProxyPorts> } | undefined;
+  /** Made with the first connection, because many clusters never need them. */
+  const made = () => {
+    if (parts) return parts;
+    const addresses: Addresses = createAddresses(informers(), early);
+    const shared = { ...rest, informers: informers(), addresses };
+    parts = { proxy: createProxy(shared), policies: createPolicies(shared), servers: serveProxyPorts(createProxyPorts(shared)) };
+    return parts;
+  };
+  return {
+    options: {
+      ask: async (message, from) => (made().policies.lets(from, NAME_SERVER, "UDP") ? ask(message) : undefined),
+      route(to, from, protocol) {
+        const route = made().proxy(to, from, protocol);
+        // CoreDNS has no pods in mockube, or real ones on a real node
+        const isNames = to.address === names && to.port === NAME_SERVER.port;
+        const isAnswered = isNames && typeof route === "object" && route.places.some(({ address }) => early(address) !== undefined);
+        return isNames && !isAnswered ? { places: [NAME_SERVER] } : route;
+      },
+      answers: ({ address, port }) => (isDnsAddress(address, port) ? ask : undefined),
+      lets: (...asked) => made().policies.lets(...asked),
+      host(address, port, from) {
+        if (isDnsAddress(address, port)) return (connection) => serveNames(connection, ask);
+        const door = api();
+        if (door && port === door.port && (door.addresses?.() ?? [API_ADDRESS]).includes(address)) return (connection) => door.enter(connection);
+        return isProxyPort(port) ? made().servers(address, port, from) : undefined;
+      },
+    },
+    stop: () => parts?.policies.stop(),
+  };
+}

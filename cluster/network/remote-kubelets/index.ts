@@ -1,0 +1,99 @@
+/**
+ * Kubelets outside of this process, for an API server whose cluster has none of its own: it asks them for logs and streams at the places that their Node objects
+ * say, as kube-apiserver does. Sources: pkg/kubelet/client/kubelet_client.go, pkg/registry/core/pod/strategy.go.
+ */
+import { request } from "node:http";
+import { isIP } from "node:net";
+import type { Duplex } from "node:stream";
+import { connect as connectSafely, type TLSSocket } from "node:tls";
+import { once } from "node:events";
+import type { Informers } from "../../../client/client.js";
+import { NODES, type Node, PODS, type Pod } from "../../../client/api.js";
+import type { KubeletPlace } from "../../../kubelet/node/status.js";
+import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
+import type { KeyAndCert } from "../../../server/auth/ca.js";
+import type { ContainerReference, LogStream, StreamingRuntime } from "../../../server/streams/pods.js";
+import { portForwardOverWebSocket, execOverWebSocket } from "./streams.js";
+
+const DIAL_TIMEOUT_MS = 30_000;
+
+/** Where a node says that its kubelet is. Host names are not looked up. */
+function kubeletAddress(node: Node | undefined): KubeletPlace | undefined {
+  const { addresses = [], daemonEndpoints } = node?.status ?? {};
+  const address = addresses.find((one) => one.type === "InternalIP" && isIP(one.address) > 0)?.address;
+  const port = daemonEndpoints?.kubeletEndpoint?.Port;
+  return address && port ? { address, port } : undefined;
+}
+
+const unreachable = (): Error => Object.assign(new Error("connect: no route to host"), { code: "EHOSTUNREACH" });
+
+/** The parameters of `pods/log` as a kubelet takes them. */
+function logQuery(options: PodLogOptions): string {
+  const query = new URLSearchParams();
+  for (const name of ["follow", "limitBytes", "previous", "sinceSeconds", "sinceTime", "stream", "tailLines", "timestamps"] as const) {
+    const value = options[name];
+    if (value !== undefined && value !== null) query.set(name, String(value));
+  }
+  return query.size > 0 ? `?${query}` : "";
+}
+
+/** `identity`: the client certificate by which the kubelets know this API server. */
+export function createRemoteKubeletRuntime(informers: () => Informers, identity: () => KeyAndCert): StreamingRuntime {
+  /** Like kube-apiserver without `--kubelet-certificate-authority`, this does not verify the kubelet's certificate. */
+  const dial = async ({ address: host, port }: KubeletPlace): Promise<TLSSocket> => {
+    const { key, cert } = identity();
+    const socket = connectSafely({ host, port, key, cert, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] });
+    const timer = setTimeout(() => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`)), DIAL_TIMEOUT_MS);
+    await once(socket, "secureConnect").finally(() => clearTimeout(timer));
+    return socket;
+  };
+  const dialPodKubelet = (namespace: string, name: string): Promise<Duplex> => {
+    const pod = informers().informer<Pod>(PODS).get(namespace, name);
+    const place = kubeletAddress(
+      informers()
+        .informer<Node>(NODES)
+        .get("", pod?.spec.nodeName ?? ""),
+    );
+    return place ? dial(place) : Promise.reject(unreachable());
+  };
+  const containerPath = (root: string, { namespace, pod, container }: ContainerReference): string => `/${root}/${namespace}/${pod}/${container}`;
+  const execOrAttach: StreamingRuntime["exec"] = async (target, command, streams, terminal) => {
+    const { stdin, stdout, stderr } = streams;
+    const query = new URLSearchParams({
+      ...(stdin && { input: "1" }),
+      ...(stdout && { output: "1" }),
+      ...(stderr && { error: "1" }),
+      ...(terminal && { tty: "1" }),
+    });
+    for (const word of command) query.append("command", word);
+    const path = `${containerPath(command.length > 0 ? "exec" : "attach", target)}?${query}`;
+    return execOverWebSocket(await dialPodKubelet(target.namespace, target.pod), path, streams, terminal);
+  };
+
+  return {
+    async logs(target, options): Promise<LogStream> {
+      const connection = await dialPodKubelet(target.namespace, target.pod);
+      const asked = request({ createConnection: () => connection as never, path: containerPath("containerLogs", target) + logQuery(options) });
+      asked.end();
+      const [response] = await once(asked, "response");
+      const end = (): void => void connection.destroy();
+      if (response.statusCode === 200) return Object.assign(response, { end });
+      let text = "";
+      for await (const part of response.setEncoding("utf8")) text += part;
+      end();
+      throw Object.assign(new Error(text.trim()), { status: response.statusCode });
+    },
+    exec: execOrAttach,
+    attach: (target, streams) => execOrAttach(target, [], streams, undefined),
+    async forward({ namespace, pod }, port) {
+      return portForwardOverWebSocket(await dialPodKubelet(namespace, pod), `/portForward/${namespace}/${pod}?port=${port}`);
+    },
+    async connect(address, port) {
+      const nodes = informers().informer<Node>(NODES).list();
+      const place = nodes.map(kubeletAddress).find((one) => one?.address === address && one.port === port);
+      // the network of pods is on the nodes
+      if (!place) throw unreachable();
+      return dial(place);
+    },
+  };
+}

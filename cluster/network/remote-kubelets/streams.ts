@@ -1,0 +1,100 @@
+/** Commands and ports of pods over the WebSocket of a kubelet. Sources: client-go tools/remotecommand websocket.go, cri-streaming portforward websocket.go. */
+import { once } from "node:events";
+import { Duplex } from "node:stream";
+import { finished } from "node:stream/promises";
+import type { IncomingMessage } from "node:http";
+import { WebSocket } from "ws";
+import { systemClock } from "../../../client/clock/clock.js";
+import { Channels } from "../../../server/streams/channels.js";
+import type { CommandStreams, ContainerSession, TerminalSize } from "../../../server/streams/pods.js";
+
+const [STDIN, STDOUT, STDERR, ERROR, RESIZE, CHANNELS] = [0, 1, 2, 3, 4, 5];
+/** Only the first one can tell the end of the input. */
+const PROTOCOLS = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
+/** With v5, closes a channel. */
+const CLOSE = 255;
+
+/** The Status at the end. Source: client-go tools/remotecommand errorstream.go, v4.go. */
+interface EndStatus {
+  readonly status?: string;
+  readonly message?: string;
+  readonly details?: { readonly causes?: readonly { readonly reason?: string; readonly message?: string }[] };
+}
+
+/** What the API server puts before the error again. */
+const WRAPPED = /^(Internal error occurred: )*(error (executing command in|attaching to) container: )?/;
+
+function parseExitCode(text: string): number {
+  // the connection broke
+  if (text === "") throw new Error("EOF");
+  const { status, message, details } = JSON.parse(text) as EndStatus;
+  if (status === "Success") return 0;
+  const code = details?.causes?.find(({ reason }) => reason === "ExitCode")?.message;
+  if (code === undefined) throw new Error(message?.replace(WRAPPED, ""));
+  return Number(code);
+}
+
+/** A WebSocket to a kubelet. Rejects with the text of its refusal. `connection`: made for this request. */
+async function openSocket(connection: Duplex, path: string, protocols: readonly string[]): Promise<WebSocket> {
+  const socket = new WebSocket(`ws://kubelet${path}`, [...protocols], { createConnection: () => connection as never, perMessageDeflate: false });
+  return new Promise((resolve, reject) => {
+    socket.once("open", () => resolve(socket));
+    socket.once("error", reject);
+    socket.once("unexpected-response", async (_, response: IncomingMessage) => {
+      let text = "";
+      for await (const part of response.setEncoding("utf8")) text += part;
+      connection.destroy();
+      reject(Object.assign(new Error(text.trim()), { status: response.statusCode }));
+    });
+  });
+}
+
+/** `path`: with the query that says which streams there are. */
+export async function execOverWebSocket(connection: Duplex, path: string, streams: CommandStreams, terminal?: TerminalSize): Promise<ContainerSession> {
+  const socket = await openSocket(connection, path, PROTOCOLS);
+  const channels = new Channels(socket, CHANNELS, socket.protocol, systemClock);
+  let status = "";
+  channels.listen(ERROR, (bytes) => {
+    status += bytes;
+  });
+  const outputs = [channels.reader(STDOUT), channels.reader(STDERR)];
+  for (const [i, stream] of [streams.stdout, streams.stderr].entries()) {
+    if (stream) outputs[i].pipe(stream, { end: false });
+    else outputs[i].resume();
+  }
+  if (streams.stdin) {
+    streams.stdin.pipe(channels.writer(STDIN), { end: false });
+    streams.stdin.once("end", () => socket.protocol === PROTOCOLS[0] && socket.send(Buffer.of(CLOSE, STDIN)));
+  }
+  const resize = ({ columns, rows }: TerminalSize): void => channels.send(RESIZE, Buffer.from(JSON.stringify({ Width: columns, Height: rows })));
+  if (terminal) resize(terminal);
+  return {
+    exited: once(socket, "close")
+      // what has arrived is passed on first
+      .then(() => Promise.all(outputs.map((output) => finished(output).catch(() => {}))))
+      .then(() => parseExitCode(status)),
+    resize,
+    end: () => socket.terminate(),
+  };
+}
+
+const [DATA, PORT_ERROR] = [0, 1];
+/** Both channels of a port begin with its number, in two bytes. */
+const PORT_BYTES = 2;
+
+/** `path`: with one port in the query. */
+export async function portForwardOverWebSocket(connection: Duplex, path: string): Promise<Duplex> {
+  const socket = await openSocket(connection, path, PROTOCOLS.slice(1));
+  const channels = new Channels(socket, 2, socket.protocol, systemClock);
+  const readable = channels.reader(DATA);
+  const port = Duplex.from({ readable, writable: channels.writer(DATA) });
+  let isNumber = true;
+  channels.listen(PORT_ERROR, (bytes) => {
+    if (!isNumber) port.destroy(new Error(bytes.toString()));
+    isNumber = false;
+  });
+  if (readable.readableLength < PORT_BYTES) await once(readable, "readable");
+  readable.read(PORT_BYTES);
+  port.once("close", () => socket.terminate());
+  return port;
+}

@@ -1,0 +1,66 @@
+/** UDP ports of this machine that forward to the cluster. */
+import { createSocket } from "node:dgram";
+import type { ListeningPort } from "./tcp-listener.js";
+
+/** How long after the last datagram answers still find their client. Source: nf_conntrack_udp_timeout_stream, which kube-proxy does not change. */
+const IDLE_MS = 120_000;
+/** The most clients at one port. Beyond that, the client that was silent for longest is forgotten. */
+const MAX_FLOWS = 1000;
+
+/** The path of one client's datagrams to one endpoint. */
+export interface DatagramFlow {
+  send(message: Uint8Array): unknown;
+  close(): void;
+}
+
+interface ClientFlow extends DatagramFlow {
+  readonly timer: NodeJS.Timeout;
+}
+
+/** Opens a port. `begin` makes the flow of a new client; `answer` sends datagrams back to it. Error: the operating system's. */
+export function listenUdp(host: string, port: number, begin: (answer: (message: Uint8Array) => void) => DatagramFlow): Promise<ListeningPort> {
+  const flows = new Map<string, ClientFlow>();
+  const socket = createSocket("udp4");
+  const forget = (client: string): void => {
+    const known = flows.get(client);
+    if (!known) return;
+    flows.delete(client);
+    clearTimeout(known.timer);
+    known.close();
+  };
+  const openFlow = (client: string, address: string, from: number): ClientFlow => {
+    if (flows.size === MAX_FLOWS) forget(flows.keys().next().value as string);
+    const timer = setTimeout(() => forget(client), IDLE_MS).unref();
+    const flow = begin((message) => {
+      // the client may have been forgotten meanwhile
+      if (flows.get(client)?.timer !== timer) return;
+      timer.refresh();
+      socket.send(message, from, address);
+    });
+    return { send: (message) => flow.send(message), close: () => flow.close(), timer };
+  };
+  socket.on("message", (message, { address, port: from }) => {
+    const client = `${address} ${from}`;
+    const known = flows.get(client) ?? openFlow(client, address, from);
+    // moved to the end, so that the most recent clients are last
+    flows.delete(client);
+    flows.set(client, known);
+    known.timer.refresh();
+    known.send(message);
+  });
+  return new Promise((resolve, reject) => {
+    socket.once("error", reject);
+    socket.bind(port, host, () => {
+      socket.off("error", reject);
+      // a datagram that cannot be sent is lost, as UDP allows
+      socket.on("error", () => {});
+      resolve({
+        port: socket.address().port,
+        close() {
+          for (const client of [...flows.keys()]) forget(client);
+          socket.close();
+        },
+      });
+    });
+  });
+}

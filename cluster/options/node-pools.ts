@@ -1,0 +1,127 @@
+/** Reads the file of `--node-pools`, and finds what is wrong with node pools. */
+import { byteLength, isDNS1123Label } from "../../api/machinery/names.js";
+import { compareQuantity, isQuantity } from "../../api/machinery/quantity.js";
+import { isExtendedResource, isHugePageName } from "../../api/kinds/core/pod/resources.js";
+import { validateNode } from "../../api/kinds/core/node/validate.js";
+import { didYouMean } from "../../api/kinds/nearest.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { LinesError } from "../../api/kinds/text.js";
+import { validateLabels } from "../../api/kinds/validation/metadata.js";
+import { type NodePool, nodeOf } from "../../kubelet/node/pools.js";
+import { readYamlFile } from "../copies/import-export/documents.js";
+import { isObject, isNonEmptyString, isNonNegativeInteger, type OptionRule, formatOptionValue } from "./rules.js";
+
+/** The most nodes of a new cluster, as for `--nodes`. */
+const MAX_NODES = 5000;
+/** The longest name of a pool: with a number behind it, it is still a label. */
+const MAX_POOL_NAME_BYTES = 58;
+
+type PoolFields = Readonly<Record<string, unknown>>;
+
+const isTextMap = (value: unknown): boolean => isObject(value) && Object.values(value as object).every((one) => typeof one === "string");
+
+const FIELDS: Readonly<Record<keyof NodePool, OptionRule>> = {
+  name: { expected: "the name of the pool", isValid: isNonEmptyString },
+  count: { expected: `a whole number from 0 to ${MAX_NODES}`, isValid: (value) => typeof value === "number" && isNonNegativeInteger(value) && value <= MAX_NODES },
+  machineType: { expected: "a text, such as m5.large", isValid: isNonEmptyString },
+  capacity: { expected: "an object of resources: { cpu: 4, memory: 16Gi }", isValid: isObject },
+  labels: { expected: "an object of labels, whose values are texts; write true and numbers in quotes", isValid: isTextMap },
+  taints: { expected: "a list of taints: { key, value, effect }", isValid: (value) => Array.isArray(value) && value.every(isTaint) },
+  zones: { expected: "a list of zones", isValid: (value) => Array.isArray(value) && value.length > 0 && value.every(isNonEmptyString) },
+};
+const TAINT = ["key", "value", "effect", "timeAdded"];
+const isTaint = (value: unknown): boolean => isTextMap(value) && Object.keys(value as object).every((name) => TAINT.includes(name));
+
+/** How eksctl, kOps, Cluster API and clouds name these fields. */
+const FIELD_SUGGESTIONS: Readonly<Record<string, keyof NodePool>> = {
+  desiredCapacity: "count",
+  minSize: "count",
+  nodeCount: "count",
+  replicas: "count",
+  size: "count",
+  instanceType: "machineType",
+  vmSize: "machineType",
+  nodeLabels: "labels",
+  nodeTaints: "taints",
+  availabilityZones: "zones",
+  failureDomains: "zones",
+  cpu: "capacity",
+  machine: "capacity",
+  memory: "capacity",
+  pods: "capacity",
+  resources: "capacity",
+};
+
+const RESOURCES = ["cpu", "memory", "ephemeral-storage", "pods"];
+
+/** What is wrong with the resources of a machine. `at`: what a message puts before the name of a resource. */
+export function* validateCapacity(capacity: PoolFields, at: string): Iterable<string> {
+  for (const [name, amount] of Object.entries(capacity)) {
+    const place = at + name;
+    if (!RESOURCES.includes(name) && !isHugePageName(name) && !isExtendedResource(name))
+      yield `${place}: nodes have ${RESOURCES.join(", ")}, hugepages-… and resources with a domain, such as nvidia.com/gpu.${didYouMean(name, RESOURCES)}`;
+    else if (!["string", "number"].includes(typeof amount) || !isQuantity(String(amount)))
+      yield `${place} is a quantity such as 4, 500m or 16Gi, not ${formatOptionValue(amount)}`;
+    else if (["memory", "ephemeral-storage"].includes(name) && compareQuantity(String(amount), "1Mi") < 0)
+      yield `${place}: ${formatOptionValue(amount)} is less than a megabyte. Write the unit, as in 16Gi`;
+  }
+}
+
+/** Messages of the API server about the fields of a Node, with the places of the pool. */
+function* validatePoolNode(pool: NodePool, at: string): Iterable<string> {
+  const made = nodeOf("node", "zone", pool) as KubeObject;
+  const places = { "metadata.taints": "taints", "status.capacity": "capacity" };
+  const found = [...validateLabels(pool.labels, "labels"), ...validateNode(made)];
+  for (const { field, message } of found) {
+    const [theirs, ours] = Object.entries(places).find(([start]) => field.startsWith(start)) ?? ["", ""];
+    yield `${at}.${ours}${field.slice(theirs.length)}: ${message}`;
+  }
+  for (const [i, zone] of (pool.zones ?? []).entries()) for (const { message } of validateLabels({ zone }, "")) yield `${at}.zones[${i}]: ${message}`;
+  for (const { message } of validateLabels({ type: pool.machineType ?? "" }, "")) yield `${at}.machineType: ${message}`;
+}
+
+function* validateNodePool(pool: unknown, at: string): Iterable<string> {
+  if (!isObject(pool)) return yield `${at} is an object: { ${Object.keys(FIELDS).join(", ")} }, not ${formatOptionValue(pool)}`;
+  const fields = pool as PoolFields;
+  let sound = true;
+  for (const [name, value] of Object.entries(fields)) {
+    const rule = Object.hasOwn(FIELDS, name) ? FIELDS[name as keyof NodePool] : undefined;
+    if (rule?.isValid(value)) continue;
+    sound = false;
+    if (rule) yield `${at}.${name} is ${rule.expected}, not ${formatOptionValue(value)}`;
+    else if (Object.hasOwn(FIELD_SUGGESTIONS, name)) yield `${at}.${name}: write this as ${FIELD_SUGGESTIONS[name]}`;
+    else yield `${at} has no field ${JSON.stringify(name)}. It has ${Object.keys(FIELDS).join(", ")}.${didYouMean(name, Object.keys(FIELDS))}`;
+  }
+  if (fields.name === undefined) return yield `${at} has no name`;
+  if (!sound) return;
+  const { name, capacity = {} } = pool as NodePool;
+  for (const text of isDNS1123Label(name)) yield `${at}.name: ${formatOptionValue(name)}: ${text}`;
+  if (byteLength(name) > MAX_POOL_NAME_BYTES) yield `${at}.name: must be no more than ${MAX_POOL_NAME_BYTES} bytes`;
+  const amounts = [...validateCapacity(capacity, `${at}.capacity.`)];
+  yield* amounts.length > 0 ? amounts : validatePoolNode(pool as NodePool, at);
+}
+
+/** What is wrong with the pools, each with its place: `nodePools[1].capacity.cpu`. */
+export function validateNodePools(pools: unknown): string[] {
+  if (!Array.isArray(pools)) return [`nodePools is a list of pools, not ${formatOptionValue(pools)}`];
+  const found = pools.flatMap((pool, i) => [...validateNodePool(pool, `nodePools[${i}]`)]);
+  if (found.length > 0) return found;
+  const names = (pools as NodePool[]).map(({ name }) => name);
+  const again = names.findIndex((name, i) => names.indexOf(name) < i);
+  if (again >= 0) return [`nodePools[${again}].name: there are two pools ${names[again]}`];
+  const count = countNodes(pools);
+  return count > MAX_NODES ? [`nodePools: these are ${count} nodes, and a cluster has at most ${MAX_NODES}`] : [];
+}
+
+export const countNodes = (pools: readonly NodePool[]): number => pools.reduce((sum, { count = 1 }) => sum + count, 0);
+
+/** Reads the pools in a YAML or JSON file. Throws an error with a line for each mistake. */
+export async function readNodePools(file: string): Promise<readonly NodePool[]> {
+  const value = await readYamlFile(file);
+  const { nodePools, ...others } = (isObject(value) ? value : {}) as PoolFields;
+  if (nodePools === undefined) throw new Error(`${file}: this file has no list \`nodePools\` at its beginning`);
+  const foreign = Object.keys(others).map((name) => `${file}: beside nodePools, there is no field ${JSON.stringify(name)}`);
+  const problems = [...foreign, ...validateNodePools(nodePools).map((one) => `${file}: ${one}`)];
+  if (problems.length > 0) throw new LinesError(problems.slice(0, 10));
+  return nodePools as readonly NodePool[];
+}

@@ -1,0 +1,18 @@
+/** Reads the text files that users name. Errors name the file and the cause. */
+import { readFile } from "node:fs/promises";
+import { textOfFile } from "../../api/kinds/text.js";
+
+/** Node omits the path from errors after `open`, and its EACCES does not say whether the file was read or written. */
+export function describeReadError(error: NodeJS.ErrnoException, file: string): Error {
+  if (error.code === "EISDIR") return Object.assign(error, { path: file });
+  if (error.code === "EACCES") return Object.assign(new Error(`cannot read ${file}: permission denied`), { code: error.code });
+  return error;
+}
+
+/** Accepts UTF-8 and UTF-16, and removes a byte order mark. */
+export async function readTextFile(file: string): Promise<string> {
+  const bytes = await readFile(file).catch((error: NodeJS.ErrnoException) => {
+    throw describeReadError(error, file);
+  });
+  return textOfFile(bytes, file);
+}

@@ -1,0 +1,184 @@
+/**
+ * Checks options that the compiler has not checked, such as those of a caller in JavaScript. The message for a wrong option says what is allowed. It is an
+ * error if the option never did what the caller wanted, such as an unknown clock or the misspelt `clok`. It is a warning if programs that use a released
+ * version run with it.
+ */
+import { PODS_MODES } from "../../dns/plugins/kubernetes/answer.js";
+import type { PodSecuritySettings } from "../../api/kinds/podsecurity/settings.js";
+import { MODES } from "../../api/kinds/podsecurity/standards.js";
+import { didYouMean } from "../../api/kinds/nearest.js";
+import { findRelease, KUBERNETES_VERSIONS } from "../../api/kinds/releases/index.js";
+import { FORMATS } from "../../server/audit/event.js";
+import { PLUGINS, unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
+import type { AuditSettings } from "../faults/audit.js";
+import { validateNodePools } from "./node-pools.js";
+import { AUTHORIZATION_MODES, type ClusterOptions, type DnsSettings, ENVIRONMENTS, IMAGE_MODES, PACES, WEBHOOKS_MODES } from "./index.js";
+import type { RequestRecordingOptions } from "../faults/request-recorder.js";
+import {
+  findOptionProblems,
+  flag,
+  hasMethods,
+  isStringList,
+  isUnset,
+  isObject,
+  isPort,
+  isNonEmptyString,
+  isNonNegativeInteger,
+  oneOf,
+  joinWithOr,
+  port,
+  quoted,
+  type OptionRule,
+  type OptionPredicate,
+  text,
+  stringList,
+  within,
+} from "./rules.js";
+
+/**
+ * Values that mean "no" in JavaScript, as in `clock: isSlow && "skipping"`. Programs that use a released version run with them. Other invalid values never had
+ * the effect that the caller wanted.
+ */
+const isFalsy: OptionPredicate = (value) => !value;
+const anyValue: OptionPredicate = () => true;
+const file: OptionRule = { expected: "the path of a file", isValid: isNonEmptyString };
+
+const DNS: Readonly<Record<keyof DnsSettings, OptionRule>> = {
+  corefile: { ...text, expected: "the text of a Corefile" },
+  pods: oneOf(PODS_MODES, isFalsy),
+  upstream: { expected: "addresses of name servers", isValid: isNonEmptyString },
+  print: { expected: "a function", isValid: (value) => typeof value === "function", isTolerated: isFalsy },
+  extra: {
+    expected: `ports by mode: ${joinWithOr(PODS_MODES)}`,
+    isValid: (value) => isObject(value) && Object.entries(value as object).every(([mode, at]) => PODS_MODES.includes(mode as "insecure") && isPort(at)),
+    isTolerated: isFalsy,
+  },
+  grpc: within({ port, plaintext: { ...flag, isTolerated: anyValue } }),
+};
+const RECORDED: Readonly<Record<keyof RequestRecordingOptions, OptionRule>> = {
+  keep: { expected: "a whole number", isValid: isNonNegativeInteger },
+  objects: flag,
+  controllers: flag,
+  calls: flag,
+};
+/** The admission plugin checks the texts. */
+const POD_SECURITY: Readonly<Record<keyof PodSecuritySettings, OptionRule>> = {
+  defaults: within(Object.fromEntries(MODES.flatMap((mode) => [mode, `${mode}-version`]).map((name) => [name, text]))),
+  exemptions: within({ usernames: stringList("users"), namespaces: stringList("namespaces"), runtimeClasses: stringList("runtime classes") }),
+};
+
+const AUDIT: Readonly<Record<keyof AuditSettings, OptionRule>> = {
+  onEvent: { expected: "a function", isValid: (value) => typeof value === "function" },
+  lines: {
+    expected: `an object: { write, format: ${joinWithOr(quoted(Object.keys(FORMATS)))} }`,
+    isValid: (value) => hasMethods("write")(value) && Object.hasOwn(FORMATS, (value as AuditSettings["lines"])?.format ?? "json"),
+  },
+  policy: { expected: "the text of a policy, or its content", isValid: (value) => isNonEmptyString(value) || isObject(value) },
+};
+const unknownPlugins = (value: unknown): string[] => (isStringList(value) ? (value as string[]).filter((name) => !PLUGINS.includes(name)) : []);
+const plugins: OptionRule = {
+  expected: "a list of kube-apiserver's admission plugins",
+  isValid: (value) => isStringList(value) && unknownPlugins(value).length === 0,
+  hint: (value) =>
+    unknownPlugins(value)
+      .slice(0, 1)
+      .map((name) => didYouMean(name, PLUGINS).replace(/^ /, ". "))
+      .join(""),
+};
+const isTokenEntry = (entry: unknown): boolean => Array.isArray(entry) && isNonEmptyString(entry[0]) && isObject(entry[1]) && typeof entry[1].name === "string";
+/** Values that callers use for `true`. */
+const TRUTHY_VALUES: readonly unknown[] = [1, "1", "true", "yes", "on", "all"];
+
+/** The type requires a rule for each option. */
+const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
+  state: { expected: "the path of a folder", isValid: (value) => typeof value === "string" },
+  fsync: flag,
+  host: { expected: "an address or the name of a host", isValid: isNonEmptyString, isTolerated: (value) => value === "", treatAsUnset: true },
+  san: stringList("names and addresses"),
+  port,
+  dnsPort: { expected: `${port.expected}, or false`, isValid: (value) => value === false || isPort(value), isTolerated: isFalsy },
+  control: within({ port }),
+  etcd: within({ port }),
+  fromSnapshot: file,
+  publishNodePorts: { expected: "true, false or a function that hears warnings", isValid: (value) => typeof value === "boolean" || typeof value === "function" },
+  dns: { ...within(DNS), isTolerated: isFalsy },
+  kubernetesVersion: { expected: joinWithOr(quoted(KUBERNETES_VERSIONS)), isValid: (value) => typeof value === "string" && findRelease(value) !== undefined },
+  environment: oneOf(ENVIRONMENTS),
+  nodes: { expected: "a whole number up to 50000", isValid: (value) => isNonNegativeInteger(value) && Number(value) <= 50_000, isTolerated: isFalsy },
+  nodePools: {
+    expected: "a list of node pools",
+    isValid: (value) => validateNodePools(value).length === 0,
+    hint: (value) => `. ${validateNodePools(value)[0]}`,
+  },
+  pace: oneOf(PACES, isFalsy),
+  images: oneOf(IMAGE_MODES),
+  programs: {
+    expected: "an object of programs by the names of images: functions, or objects with a function `fetch`",
+    isValid: (value) => isObject(value) && Object.values(value as object).every((one) => typeof one === "function" || (isObject(one) && hasMethods("fetch")(one))),
+  },
+  maxPods: { expected: "a whole number", isValid: isNonNegativeInteger },
+  programMemory: { expected: "a number of bytes", isValid: isNonNegativeInteger },
+  shortestStopMs: { expected: "a number of milliseconds", isValid: (value) => Number(value) >= 0, isTolerated: isFalsy },
+  from: { expected: "the path of a file or folder", isValid: isNonEmptyString },
+  kubeconfig: { ...file, isTolerated: (value) => !value, treatAsUnset: true },
+  controllers: {
+    expected: "true, false or a list of controllers",
+    isValid: (value) => typeof value === "boolean" || isStringList(value),
+    isTolerated: (value) => !value || TRUTHY_VALUES.includes(value),
+    treatAsUnset: true,
+  },
+  tokens: {
+    expected: 'a Map of users by their tokens: new Map([["secret", { name: "jane", groups: [] }]])',
+    isValid: (value) => isObject(value) && Symbol.iterator in (value as object) && [...(value as Iterable<unknown>)].every(isTokenEntry),
+  },
+  serviceClusterIPRange: { expected: "an IPv4 network such as 10.96.0.0/16", isValid: isNonEmptyString },
+  admission: within({ enable: plugins, disable: plugins, podSecurity: within(POD_SECURITY) }),
+  certificate: within({ cert: { expected: "PEM text", isValid: isNonEmptyString }, key: { expected: "PEM text", isValid: isNonEmptyString } }),
+  flags: { expected: "an object of flags and their values", isValid: isObject },
+  clientCaFile: file,
+  authorization: oneOf(AUTHORIZATION_MODES, isFalsy),
+  publishIngress: within({ port, tlsPort: port }),
+  services: { expected: 'addresses by Service: { "webhook.default": "127.0.0.1:9443" }', isValid: isObject },
+  webhooks: oneOf(WEBHOOKS_MODES),
+  outside: flag,
+  clock: {
+    expected: `${quoted(["real", "manual", "skipping"]).join(", ")} or a clock`,
+    isValid: (value) => ["real", "manual", "skipping"].includes(value as string) || hasMethods("now", "setTimeout", "clearTimeout")(value),
+    isTolerated: isFalsy,
+  },
+  audit: within(AUDIT),
+  requests: { ...within(RECORDED), expected: `${within(RECORDED).expected}, true or false`, isValid: (value) => typeof value === "boolean" || isObject(value) },
+  page: { expected: "a function", isValid: (value) => typeof value === "function" },
+  seed: { expected: "a number", isValid: (value) => !Number.isNaN(Number(value)), isTolerated: anyValue },
+  log: { expected: "a log with debug, info, warn and error", isValid: hasMethods("debug", "info", "warn", "error"), isTolerated: isObject },
+  onProgress: { expected: "a function", isValid: (value) => typeof value === "function" },
+  onNotice: { expected: "a function", isValid: (value) => typeof value === "function" },
+  serviceAccountIssuer: stringList("issuers"),
+  serviceAccountKeyFile: stringList("files"),
+  serviceAccountSigningKeyFile: file,
+  serviceAccountJwksUri: { expected: "a URL", isValid: isNonEmptyString },
+  apiAudiences: stringList("audiences"),
+};
+
+/** Places where the first release ignored unknown options: at the top level, and in options that were objects then. */
+const allowsUnknownOptions = (path: string): boolean => !path.includes(".") || /^(dns|audit)\./.test(path);
+
+/** Checks the options of `startCluster`. Throws a TypeError for an invalid option. */
+export function validateClusterOptions(options: ClusterOptions): ClusterOptions {
+  for (const { text, path, isForeign, isTolerated: ran } of findOptionProblems(options, OPTIONS, "startCluster")) {
+    if (!ran && !(isForeign && allowsUnknownOptions(path))) throw new TypeError(text);
+    process.emitWarning(text);
+  }
+  for (const name of unimplementedPlugins(options.admission?.enable ?? [])) process.emitWarning(`admission.enable: mockube has no plugin ${name}, so it does nothing`);
+  const none = Object.entries(options).filter(([name, value]) => {
+    const { treatAsUnset: asNone = false, isValid: fits = anyValue } = OPTIONS[name as keyof ClusterOptions] ?? {};
+    return value !== undefined && (isUnset(name, value) || (asNone && !fits(value)));
+  });
+  return none.length === 0 ? options : { ...options, ...Object.fromEntries(none.map(([name]) => [name, undefined])) };
+}
+
+/** Checks the options of a call that the first release did not have, so every mistake is an error. `without`: options that the call does not accept. */
+export function validateOptionsStrictly(call: string, options: object, without: readonly (keyof ClusterOptions)[] = []): void {
+  const rules = Object.fromEntries(Object.entries(OPTIONS).filter(([name]) => !without.includes(name as keyof ClusterOptions)));
+  for (const { text } of findOptionProblems(options, rules, call)) throw new TypeError(text);
+}

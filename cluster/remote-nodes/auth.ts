@@ -1,0 +1,103 @@
+/**
+ * Who may ask the kubelets: as a real kubelet, they know clients by the cluster's certificate authority, and ask the API server about tokens and permissions.
+ * Sources: cmd/kubelet/app/auth.go BuildAuth, pkg/controlplane/controller/clusterauthenticationtrust.
+ */
+import type { Client } from "../../client/client.js";
+import { hasServerStatus } from "../../client/remote/index.js";
+import { errorMessage } from "../../client/errors.js";
+import type { Clock, Logger, Timer } from "../../client/component/types.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { type Authenticator, InvalidCredentialsError, createAuthenticator, DEFAULT_AUDIENCES, type TokenAuthenticator } from "../../server/auth/authenticator.js";
+import type { ResourceAttributes } from "../../server/auth/authorizer.js";
+import { type ClientCaBundle, clientCertificateAuthenticator, readAuthorities } from "../../server/auth/client-certificates.js";
+import type { UserInfo } from "../../server/pipeline/types.js";
+import type { KubeletServerOptions } from "../network/kubelet-server.js";
+import { TtlCache } from "./ttl-cache.js";
+
+const review = (group: string, resource: string) => ({ group, version: "v1", resource });
+const TOKEN_REVIEWS = review("authentication.k8s.io", "tokenreviews");
+const ACCESS_REVIEWS = review("authorization.k8s.io", "subjectaccessreviews");
+const CONFIG_MAPS = { group: "", version: "v1", resource: "configmaps" };
+
+/** The defaults of a kubelet: authentication.webhook.cacheTTL, authorization.webhook.cacheAuthorizedTTL and cacheUnauthorizedTTL. */
+const [TOKEN_TTL_MS, AUTHORIZED_TTL_MS, UNAUTHORIZED_TTL_MS] = [120_000, 300_000, 30_000];
+/** How often the certificate authorities are read again. */
+const CLIENT_CA_REFRESH_MS = 60_000;
+const NO_CLIENT_CAS: ClientCaBundle = { certificates: [], pem: "" };
+
+interface KubeletAuth extends Pick<KubeletServerOptions, "authenticator" | "authorizer"> {
+  /** The accepted authorities of client certificates: the same object until they change. */
+  clients(): ClientCaBundle;
+  stop(): void;
+}
+
+/** Asks the API server whose token it is. */
+function webhookTokenAuthenticator(client: Client, now: () => number): TokenAuthenticator {
+  const known = new TtlCache<UserInfo | undefined>(now);
+  const ask = async (token: string): Promise<UserInfo | undefined> => {
+    const asked = { apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", metadata: {}, spec: { token } };
+    const { status } = await client.resource(TOKEN_REVIEWS).create("", asked);
+    if (!status?.authenticated) return undefined;
+    const { username = "", uid, groups = [], extra } = status.user ?? {};
+    return { name: username, uid, groups, extra };
+  };
+  return async (token, audiences) => {
+    const user = await known.getOrLoad(token, () => ask(token), TOKEN_TTL_MS);
+    if (!user) throw new InvalidCredentialsError("the API server does not know the token");
+    return { user, audiences };
+  };
+}
+
+/** Asks the API server what a user may do. */
+function webhookAuthorizer(client: Client, now: () => number): KubeletServerOptions["authorizer"] {
+  const known = new TtlCache<{ readonly allowed: boolean }>(now);
+  return {
+    authorize({ user, ...resourceAttributes }: ResourceAttributes) {
+      const spec = { user: user.name, uid: user.uid, groups: user.groups, extra: user.extra, resourceAttributes };
+      const ask = async (): Promise<{ readonly allowed: boolean }> => {
+        const asked = { apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", metadata: {}, spec };
+        const { status } = await client.resource(ACCESS_REVIEWS).create("", asked);
+        return { allowed: status?.allowed === true };
+      };
+      return known.getOrLoad(JSON.stringify(spec), ask, ({ allowed }) => (allowed ? AUTHORIZED_TTL_MS : UNAUTHORIZED_TTL_MS));
+    },
+  };
+}
+
+/** The authorities that the API server publishes; "" if it has none. Throws its refusal. */
+async function fetchClientCas(client: Client): Promise<string> {
+  const { data } = await client.resource<KubeObject>(CONFIG_MAPS).get("kube-system", "extension-apiserver-authentication");
+  return data?.["client-ca-file"] ?? "";
+}
+
+export async function createKubeletAuth(client: Client, clock: Clock, log: Logger): Promise<KubeletAuth> {
+  const now = (): number => clock.now();
+  let text = "";
+  let clients = NO_CLIENT_CAS;
+  const read = async (): Promise<void> => {
+    let found: string | undefined;
+    try {
+      found = await fetchClientCas(client);
+      if (found === text) return;
+      clients = found === "" ? NO_CLIENT_CAS : readAuthorities(found);
+      text = found;
+    } catch (error) {
+      // network errors are reported once for all requests, as an outage
+      const level = found === undefined && !hasServerStatus(error) ? "debug" : "warn";
+      log[level]({ error: errorMessage(error) }, "cannot update the authorities of client certificates");
+    }
+  };
+  await read();
+  let timer: Timer;
+  const again = (): void => {
+    timer = clock.setTimeout(() => void read().then(again), CLIENT_CA_REFRESH_MS, "periodic");
+  };
+  again();
+  const authenticator: Authenticator = createAuthenticator({
+    audiences: DEFAULT_AUDIENCES,
+    requests: [clientCertificateAuthenticator(() => clients, now)],
+    tokens: [webhookTokenAuthenticator(client, now)],
+    onFailure: (why) => log.warn({ error: why }, "a kubelet does not know its client"),
+  });
+  return { authenticator, authorizer: webhookAuthorizer(client, now), clients: () => clients, stop: () => clock.clearTimeout(timer) };
+}

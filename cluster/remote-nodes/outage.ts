@@ -1,0 +1,55 @@
+/** Reports an outage of the API server in two log lines, however many requests fail in between. */
+import { isRejectedByServer } from "../../client/remote/index.js";
+import type { Clock, Logger, Timer } from "../../client/component/types.js";
+
+/**
+ * An outage ends when a request has succeeded and none has failed for this long. By then the heartbeats that were sent during the outage have timed out, and a
+ * connection that comes and goes counts as one outage.
+ */
+const STABLE_MS = 10_000;
+
+interface OutageMonitor {
+  /** The log for all components. During an outage, their warnings with an `error` field go to the debug level. */
+  readonly log: Logger;
+  /** Takes the error of a request, or undefined for a success. */
+  observe(error: Error | undefined): void;
+  stop(): void;
+}
+
+export function monitorOutages(log: Logger, clock: Clock, onRecovery: () => void): OutageMonitor {
+  let startedAt: number | undefined;
+  let recovery: Timer | undefined;
+  const cancelRecovery = (): void => {
+    clock.clearTimeout(recovery);
+    recovery = undefined;
+  };
+  const recover = (seconds: number): void => {
+    startedAt = undefined;
+    recovery = undefined;
+    log.warn({ outageSeconds: seconds }, "the API server is available again");
+    onRecovery();
+  };
+  return {
+    log: {
+      debug: (fields, message) => log.debug(fields, message),
+      info: (fields, message) => log.info(fields, message),
+      warn: (fields, message) => log[startedAt !== undefined && "error" in fields ? "debug" : "warn"](fields, message),
+      error: (fields, message) => log.error(fields, message),
+    },
+    observe(error) {
+      if (error && !isRejectedByServer(error)) {
+        cancelRecovery();
+        if (startedAt !== undefined) return;
+        startedAt = clock.now();
+        log.warn(
+          { error: error.message || (error as NodeJS.ErrnoException).code },
+          "the API server is unavailable: pods keep running, and requests are retried",
+        );
+      } else if (!error && startedAt !== undefined) {
+        const seconds = Math.round((clock.now() - startedAt) / 1000);
+        recovery ??= clock.setTimeout(() => recover(seconds), STABLE_MS, "periodic");
+      }
+    },
+    stop: cancelRecovery,
+  };
+}

@@ -1,0 +1,52 @@
+/**
+ * The ports of the kubelets of this process: one for each node, as only the port tells which node a client such as metrics-server asks. One TLS entrance serves all
+ * of them.
+ */
+import { Socket } from "node:net";
+import type { ClientCaBundle } from "../../server/auth/client-certificates.js";
+import { generateCertificates } from "../../server/auth/ca.js";
+import { createTlsTerminator } from "../../server/http/tls-terminator.js";
+import type { KubeletPlace } from "../../kubelet/node/status.js";
+import type { KubeletServer, KubeletServerOptions } from "../network/kubelet-server.js";
+import { type ListeningPort, listenTcp } from "../network/tcp-listener.js";
+
+interface KubeletPorts {
+  /** Resolves when the node's kubelet can be reached. Error: the operating system's. */
+  open(node: string): Promise<void>;
+  close(node: string): void;
+  /** The place of an open port. */
+  of(node: string): KubeletPlace;
+  readonly secure: KubeletServerOptions["secure"];
+}
+
+/** `address`: where to listen, and what the Node objects say. `server`: the server of a node's kubelet. */
+export function kubeletPorts(address: string, clients: () => ClientCaBundle, server: (node: string) => KubeletServer): KubeletPorts {
+  const { server: own, ca } = generateCertificates([], [address], Date.now());
+  const entrance = createTlsTerminator({ key: own.key, cert: `${own.cert}\n${ca.cert}`, clients });
+  const open = new Map<string, Promise<ListeningPort>>();
+  const ports = new Map<string, number>();
+  return {
+    async open(node) {
+      const known = open.get(node);
+      if (known) return void (await known);
+      const opening = listenTcp(address, 0, (socket) => server(node).enter(socket));
+      open.set(node, opening);
+      try {
+        ports.set(node, (await opening).port);
+      } catch (error) {
+        open.delete(node);
+        throw error;
+      }
+    },
+    close(node) {
+      void open.get(node)?.then(
+        (port) => port.close(),
+        () => {},
+      );
+      open.delete(node);
+      ports.delete(node);
+    },
+    of: (node) => ({ address, port: ports.get(node) ?? 0 }),
+    secure: (connection, inner) => (connection instanceof Socket ? entrance.accept(connection, inner) : entrance.acceptInProcess(connection, inner)),
+  };
+}

@@ -1,0 +1,67 @@
+/** Makes the Node objects of simulated nodes in a cluster elsewhere, and finds those that are there. */
+import type { Client, Informers } from "../../client/client.js";
+import { NODES, type Node } from "../../client/api.js";
+import { forEachConcurrently } from "../../client/concurrently.js";
+import { isAlreadyExists, ignoreErrors } from "../../client/errors.js";
+import { createSubnets, type Subnets } from "../../kubelet/subnets.js";
+
+/** How long the controller manager is given to choose the network of a new node. */
+const ALLOCATION_MS = 2000;
+const POLL_INTERVAL_MS = 100;
+
+/**
+ * The networks for pods of nodes that have none. Processes that were started with the same nodes choose the same ones, so that no two nodes get one network. Pure.
+ */
+export function allocateMissingPodCIDRs(wanted: readonly string[], present: ReadonlyMap<string, Node>, subnets: Subnets): Map<string, string> {
+  const used = new Set([...present.values()].flatMap(({ spec }) => (spec?.podCIDR ? [subnets.numberOf(spec.podCIDR)] : [])));
+  const networks = new Map<string, string>();
+  wanted.forEach((name, i) => {
+    if (present.get(name)?.spec?.podCIDR) return;
+    let number = i;
+    while (used.has(number)) number += wanted.length;
+    if (number < subnets.count) networks.set(name, `${subnets.prefixOf(number)}.0/24`);
+  });
+  return networks;
+}
+
+interface NodeRegistrationDeps {
+  readonly client: Client;
+  readonly informers: Informers;
+  /** The addresses of Services. */
+  readonly clusterIPs: string;
+  pause(ms: number): Promise<void>;
+}
+
+/** Waits while the controller manager chooses networks: until all nodes have one, or no more get one. */
+async function waitForPodCIDRs(missing: () => number, pause: NodeRegistrationDeps["pause"]): Promise<void> {
+  for (let [before, now] = [Number.POSITIVE_INFINITY, missing()]; now > 0 && now < before; [before, now] = [now, missing()]) await pause(ALLOCATION_MS);
+}
+
+/** Creates the nodes that do not exist, and gives them networks for their pods where the cluster's controller manager does not. Returns how many are new. */
+export async function registerNodes(nodes: readonly Node[], { client, informers, clusterIPs, pause }: NodeRegistrationDeps): Promise<number> {
+  const known = informers.informer<Node>(NODES);
+  const resource = client.resource<Node>(NODES);
+  const names = nodes.map(({ metadata }) => metadata.name ?? "");
+  const networks = (): Map<string, string> =>
+    allocateMissingPodCIDRs(names, new Map(known.list().map((node) => [node.metadata.name ?? "", node])), createSubnets(clusterIPs));
+  const create = async (node: Node): Promise<void> => void (await resource.create("", node).catch(ignoreErrors(isAlreadyExists)));
+  const within = ({ spec, ...node }: Node, podCIDR: string | undefined): Node => ({
+    ...node,
+    spec: podCIDR === undefined ? spec : { ...spec, podCIDR, podCIDRs: [podCIDR] },
+  });
+
+  const [first, ...others] = nodes.filter(({ metadata }) => !known.get("", metadata.name ?? ""));
+  if (first) {
+    await create(first);
+    // this one shows whether the controller manager chooses the networks
+    const isServed = (): boolean => known.get("", first.metadata.name ?? "")?.spec?.podCIDR !== undefined;
+    for (let ms = 0; ms < ALLOCATION_MS && !isServed(); ms += POLL_INTERVAL_MS) await pause(POLL_INTERVAL_MS);
+    const ours = isServed() ? undefined : networks();
+    await forEachConcurrently(others, (node) => create(within(node, ours?.get(node.metadata.name ?? ""))));
+    if (!ours) await waitForPodCIDRs(() => networks().size, pause);
+  }
+  await forEachConcurrently([...networks()], async ([name, podCIDR]) => {
+    await resource.modify("", name, (node) => (node.spec?.podCIDR ? undefined : within(node, podCIDR)));
+  });
+  return first ? 1 + others.length : 0;
+}

@@ -1,0 +1,21 @@
+/** What tells simulated nodes of `mockube nodes` from others. */
+import type { Node } from "../../client/api.js";
+import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
+import { type NodePool, nodesOf } from "../../kubelet/node/pools.js";
+
+/** A label of the nodes, and the taint that keeps other pods away. */
+const SIMULATED = { key: "mockube.dev/node", value: "simulated" } as const;
+const DEFAULT_TAINTS: readonly Taint[] = [{ ...SIMULATED, effect: "NoSchedule" }];
+
+export const isSimulated = ({ metadata }: Pick<Node, "metadata">): boolean => metadata.labels?.[SIMULATED.key] === SIMULATED.value;
+
+/** KWOK's annotation of its nodes. */
+const KWOK = "kwok.x-k8s.io/node";
+
+/** Whether real pods may run on the node, so that a mistake has consequences there. */
+export const isReal = (node: Pick<Node, "metadata" | "status">): boolean =>
+  !isSimulated(node) && node.metadata.annotations?.[KWOK] === undefined && node.status?.nodeInfo?.osImage !== "mockube";
+
+/** The Node objects of these pools. */
+export const simulatedNodes = (pools: readonly NodePool[], taints = DEFAULT_TAINTS): Node[] =>
+  nodesOf(pools.map((pool) => ({ ...pool, labels: { ...pool.labels, [SIMULATED.key]: SIMULATED.value }, taints: [...taints, ...(pool.taints ?? [])] })));

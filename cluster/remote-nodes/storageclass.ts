@@ -1,0 +1,21 @@
+import type { Client } from "../../client/client.js";
+import { isAlreadyExists, ignoreErrors } from "../../client/errors.js";
+import { CLASSES, DEFAULT_CLASS, type StorageClass } from "../../controllers/volume/api.js";
+import { NODE_VOLUMES } from "../../controllers/volume/driver/models.js";
+
+/** Makes the class for volumes on simulated nodes, if it does not exist. In a cluster without any class it is the default, so that claims without a class get volumes. */
+export async function ensureStorageClass(client: Client, name: string): Promise<void> {
+  const classes = client.resource<StorageClass>(CLASSES);
+  const { items } = await classes.list("");
+  if (items.some(({ metadata }) => metadata.name === name)) return;
+  const made: StorageClass = {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name, ...(items.length === 0 ? { annotations: { [DEFAULT_CLASS]: "true" } } : {}) },
+    provisioner: NODE_VOLUMES,
+    reclaimPolicy: "Delete",
+    // the node of the first pod has the volume
+    volumeBindingMode: "WaitForFirstConsumer",
+  };
+  await classes.create("", made).catch(ignoreErrors(isAlreadyExists));
+}

@@ -1,0 +1,125 @@
+/** Requests the service account tokens of pods from a remote API server, and renews them before they expire. Source: pkg/kubelet/token/token_manager.go. */
+import type { Client } from "../../client/client.js";
+import { hasServerStatus, isRejectedByServer } from "../../client/remote/index.js";
+import type { Pod } from "../../client/api.js";
+import { errorMessage } from "../../client/errors.js";
+import type { Clock, Logger, Timer } from "../../client/component/types.js";
+import type { IssueToken } from "../../kubelet/inside/tokens.js";
+
+interface RemoteTokensOptions {
+  readonly client: Client;
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** Whether the pod still runs in this process. The tokens of other pods are dropped instead of renewed. */
+  isRunning(pod: Pod): boolean;
+}
+
+interface RemoteTokens {
+  /** The latest token. If there is none yet, it is requested, and a later call returns it. */
+  readonly issue: IssueToken;
+  /** Resolves when the requests for the pod's missing or overdue tokens have ended, whatever the result. */
+  prepare(pod: Pod): Promise<void>;
+  /** Whether the API server has issued or refused all of the pod's tokens. If not, `wake` is called later. */
+  has(pod: Pod, wake: () => void): boolean;
+  stop(): void;
+}
+
+const SERVICE_ACCOUNTS = { group: "", version: "v1", resource: "serviceaccounts" };
+/** The default of expirationSeconds. */
+const DEFAULT_EXPIRATION_SECONDS = 3600;
+/** A token is renewed after this part of its lifetime, or after a day. */
+const RENEW_AT_FRACTION = 0.8;
+const MAX_RENEW_MS = 24 * 3600_000;
+/** The wait after a failure. It is also the shortest wait, because by a clock that runs ahead a new token may have expired already. */
+const RETRY_MS = 10_000;
+
+interface CachedToken {
+  readonly key: string;
+  readonly pod: Pod;
+  readonly audience: string | undefined;
+  readonly seconds: number;
+  token?: string;
+  /** The API server has issued or refused it. */
+  isSettled?: boolean;
+  /** The latest request got an error from the API server. */
+  isFailing?: boolean;
+  /** When the timer renews it; never while a request is under way. */
+  renewAt: number;
+  timer?: Timer;
+  /** The latest request that a reader has caused. */
+  awaited?: Promise<void>;
+  wake?: (() => void) | undefined;
+}
+
+export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOptions): RemoteTokens {
+  const cache = new Map<string, CachedToken>();
+
+  const request = async ({ pod: { metadata, spec }, audience, seconds }: CachedToken): Promise<{ token: string; lifetimeMs: number }> => {
+    const { namespace = "", name = "", uid = "" } = metadata;
+    const boundObjectRef = { apiVersion: "v1", kind: "Pod", name, uid };
+    const body = {
+      apiVersion: "authentication.k8s.io/v1",
+      kind: "TokenRequest",
+      metadata: {},
+      spec: { audiences: audience ? [audience] : [], expirationSeconds: seconds, boundObjectRef },
+    };
+    const { status } = await client.resource(SERVICE_ACCOUNTS).createSubresource(namespace, spec.serviceAccountName || "default", "token", body);
+    // the server can grant less than was requested (--service-account-max-token-expiration)
+    const grantedMs = Date.parse(status?.expirationTimestamp) - clock.now();
+    return { token: String(status?.token ?? ""), lifetimeMs: grantedMs < seconds * 1000 ? grantedMs : seconds * 1000 };
+  };
+
+  const renew = async (entry: CachedToken): Promise<void> => {
+    const { key, pod } = entry;
+    clock.clearTimeout(entry.timer);
+    entry.renewAt = Number.POSITIVE_INFINITY;
+    let waitMs = RETRY_MS;
+    try {
+      const { token, lifetimeMs } = await request(entry);
+      Object.assign(entry, { token, isSettled: true, isFailing: false });
+      waitMs = Math.max(Math.min(lifetimeMs * RENEW_AT_FRACTION, MAX_RENEW_MS), RETRY_MS);
+    } catch (error) {
+      // network errors are reported once for all requests, as an outage
+      const level = hasServerStatus(error) && !entry.isFailing ? "warn" : "debug";
+      log[level]({ pod: `${pod.metadata.namespace}/${pod.metadata.name}`, error: errorMessage(error) }, "cannot get a token for a pod");
+      entry.isFailing = hasServerStatus(error);
+      entry.isSettled ||= isRejectedByServer(error);
+    }
+    if (!cache.has(key)) return;
+    entry.renewAt = clock.now() + waitMs;
+    entry.timer = clock.setTimeout(() => void (isRunning(pod) ? renew(entry) : cache.delete(key)), waitMs, "periodic");
+    if (!entry.isSettled) return;
+    entry.wake?.();
+    entry.wake = undefined;
+  };
+
+  const cached = (pod: Pod, audience: string | undefined, seconds: number): CachedToken => {
+    const key = `${pod.metadata.uid}/${seconds}/${audience ?? ""}`;
+    const entry = cache.get(key) ?? { key, pod, audience, seconds, renewAt: 0 };
+    cache.set(key, entry);
+    // it is new, or its timer is late because the machine was asleep
+    if (clock.now() > entry.renewAt) entry.awaited = renew(entry);
+    return entry;
+  };
+
+  const tokensOf = (pod: Pod): CachedToken[] =>
+    (pod.spec.volumes ?? [])
+      .flatMap(({ projected }) => projected?.sources ?? [])
+      .flatMap(({ serviceAccountToken: wanted }) => (wanted ? cached(pod, wanted.audience || undefined, wanted.expirationSeconds ?? DEFAULT_EXPIRATION_SECONDS) : []));
+
+  return {
+    issue: (pod, audience, seconds) => cached(pod, audience, seconds).token,
+    async prepare(pod) {
+      await Promise.all(tokensOf(pod).map(({ awaited }) => awaited));
+    },
+    has(pod, wake) {
+      const pending = tokensOf(pod).find(({ isSettled }) => !isSettled);
+      if (pending) pending.wake = wake;
+      return !pending;
+    },
+    stop() {
+      for (const { timer } of cache.values()) clock.clearTimeout(timer);
+      cache.clear();
+    },
+  };
+}

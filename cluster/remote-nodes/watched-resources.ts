@@ -1,0 +1,28 @@
+/** What the processes of `mockube nodes` follow of a cluster elsewhere. */
+import type { ResourceRef } from "../../client/client.js";
+import type { InformerSelection } from "../../client/remote/index.js";
+import { CLAIMS, CSI_DRIVERS, ENDPOINT_SLICES, NAMESPACES, NODES, type Pod, PODS, SECRETS, SERVICES, VOLUMES } from "../../client/api.js";
+import { RESOURCE_CLAIMS, RESOURCE_SLICES } from "../../client/helpers/resource-claims.js";
+import { ATTRIBUTES_CLASSES, CLASSES } from "../../controllers/volume/api.js";
+import { LEASE_NAMESPACE, LEASES } from "../../kubelet/node/lease.js";
+
+const CONFIG_MAPS: ResourceRef = { group: "", version: "v1", resource: "configmaps" };
+const POLICIES: ResourceRef = { group: "networking.k8s.io", version: "v1", resource: "networkpolicies" };
+
+/** Nodes come first: they tell which pods count. */
+export const WATCHED_RESOURCES: readonly ResourceRef[] = [
+  ...[NODES, LEASES, PODS, CONFIG_MAPS, SECRETS, CLAIMS, VOLUMES, CLASSES, ATTRIBUTES_CLASSES, CSI_DRIVERS],
+  ...[NAMESPACES, SERVICES, ENDPOINT_SLICES, POLICIES, RESOURCE_CLAIMS, RESOURCE_SLICES],
+];
+
+/** `counts`: whether a pod is on a simulated node. Secrets and ConfigMaps of other namespaces stay where they are. */
+export const informerSelections = (counts: (pod: Pod) => boolean): readonly InformerSelection[] => {
+  const beside = { ref: PODS, counts: (pod: object) => counts(pod as Pod) };
+  return [
+    { ref: NODES, isLean: true },
+    { ref: PODS, fieldSelector: "spec.nodeName!=", isLean: true },
+    { ref: LEASES, namespace: LEASE_NAMESPACE, isLean: true },
+    { ref: CONFIG_MAPS, beside, isLean: true },
+    { ref: SECRETS, beside, isLean: true },
+  ];
+};

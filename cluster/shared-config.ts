@@ -1,0 +1,108 @@
+/** What is decided once at the start of a cluster. It never changes, and the cluster shares it with its forks. */
+import { silentLog } from "../client/component/context.js";
+import type { Logger } from "../client/component/types.js";
+import type { Environment } from "../controllers/volume/index.js";
+import { type Release, releaseOf } from "../api/kinds/releases/index.js";
+import type { Certificates, KeyAndCert } from "../server/auth/ca.js";
+import type { ClientCaBundle } from "../server/auth/client-certificates.js";
+import { createTlsTerminator, type TlsTerminator } from "../server/http/tls-terminator.js";
+import type { TlsOptions } from "../server/http/tls.js";
+import { serviceAddress } from "../server/pipeline/resources/service-ips.js";
+import { DEFAULT_RANGES, type ServiceRanges } from "../server/pipeline/resources/services.js";
+import type { ProgramAddress } from "../server/webhooks/programs.js";
+import { API_ADDRESS } from "./components/bootstrap.js";
+import { createClientCaProvider, FRONT_PROXY_USER } from "./identity/client-ca.js";
+import { type ControllerFilter, createControllerFilter } from "./options/controller-names.js";
+import { type Credentials, credentialsFromCertificate, loadCredentials } from "./state/credentials.js";
+import { PortHistory } from "./copies/fork/ports.js";
+import { normalizeHost, type ServerNames, serverNames } from "./identity/certificate-names.js";
+import type { ClusterOptions } from "./options/index.js";
+import { issueClientCertificate } from "./identity/users.js";
+import { tokenSettings } from "./identity/service-accounts.js";
+import { parseServiceOverrides } from "./network/service-overrides.js";
+
+/** The settings that follow from the options. */
+interface ClusterSettings {
+  readonly options: ClusterOptions;
+  readonly log: Logger;
+  readonly release: Release;
+  readonly environment: Environment;
+  /** The address at which the API server listens. */
+  readonly host: string;
+  /** The names in its certificate. */
+  readonly names: ServerNames;
+  readonly ranges: ServiceRanges;
+  /** Programs outside the cluster that answer for Services. */
+  readonly programs: ReadonlyMap<string, ProgramAddress>;
+  readonly runs: ControllerFilter;
+}
+
+/** The settings, and the credentials by which clients know the cluster. */
+export interface SharedClusterConfig extends ClusterSettings {
+  readonly credentials: Credentials;
+  /** Whether the cluster has its own certificate authority, and can make certificates for users. */
+  readonly signs: boolean;
+  /** The certificate authorities for client certificates. */
+  readonly clients: () => ClientCaBundle;
+  readonly tokens: Awaited<ReturnType<typeof tokenSettings>>;
+  readonly tls: TlsOptions;
+  /** The certificate that the API server shows to the servers of aggregated APIs; undefined without its own certificate authority. */
+  frontProxy(): KeyAndCert | undefined;
+  /** The TLS entrance of all forks, which show the same certificate. */
+  readonly entrance: () => TlsTerminator;
+  /** The ports that forks have had. */
+  readonly ports: PortHistory;
+}
+
+/** The chain includes the certificate authority, because otherwise OpenSSL searches for it in each handshake. */
+const withCaChain = ({ ca, server }: Certificates): KeyAndCert => ({ key: server.key, cert: `${server.cert}\n${ca.cert}` });
+
+/** Throws an error with one sentence about an invalid option. */
+export function resolveSettings(options: ClusterOptions): ClusterSettings {
+  const host = normalizeHost(options.host ?? "127.0.0.1");
+  const ranges = { ...DEFAULT_RANGES, clusterIPs: options.serviceClusterIPRange ?? DEFAULT_RANGES.clusterIPs };
+  return {
+    options,
+    log: options.log ?? silentLog,
+    release: releaseOf(options.kubernetesVersion),
+    environment: options.environment ?? "eks",
+    host,
+    names: serverNames(host, [...(options.san ?? []), serviceAddress(ranges.clusterIPs, 1), API_ADDRESS]),
+    ranges,
+    programs: parseServiceOverrides(options.services),
+    runs: createControllerFilter(options.controllers ?? true),
+  };
+}
+
+/** `saved` resolves when the credentials are in the folder. */
+export async function withCredentials(
+  settings: ClusterSettings,
+  folder: string | undefined,
+): Promise<{ readonly common: SharedClusterConfig; readonly saved: Promise<void> }> {
+  const { options, log, names, runs } = settings;
+  const given = canRunWithoutCa(options, runs) ? credentialsFromCertificate(options.certificate) : undefined;
+  const { credentials, saved } = given ?? (await loadCredentials(folder, names, Date.now()));
+  const clients = createClientCaProvider(given ? "" : credentials.certificates.ca.cert, options.clientCaFile, ({ message }) =>
+    log.error({ error: message }, "the authorities of client certificates stay as they were"),
+  );
+  const tokens = await tokenSettings(options, credentials.serviceAccountKey);
+  const tls = { ...(options.certificate ?? withCaChain(credentials.certificates)), clients };
+  let entrance: TlsTerminator | undefined;
+  let shown: KeyAndCert | undefined;
+  const frontProxy = (): KeyAndCert | undefined => {
+    if (!given) shown ??= issueClientCertificate(credentials.certificates.ca, { name: FRONT_PROXY_USER }, Date.now());
+    return shown;
+  };
+  const own = { credentials, signs: !given, clients, tokens, tls, frontProxy, entrance: () => (entrance ??= createTlsTerminator(tls)), ports: new PortHistory() };
+  return { common: { ...settings, ...own }, saved };
+}
+
+/** Whether a cluster works without its own certificate authority, like kube-apiserver. Making one takes half of the start. */
+const canRunWithoutCa = (options: ClusterOptions, runs: ControllerFilter): options is ClusterOptions & { readonly certificate: KeyAndCert } =>
+  options.certificate !== undefined &&
+  options.clientCaFile !== undefined &&
+  options.serviceAccountSigningKeyFile !== undefined &&
+  options.dnsPort === false &&
+  !runs("certificate-controller") &&
+  !runs("root-ca-certificate-publisher-controller") &&
+  !runs("service-account-token-controller");

@@ -1,0 +1,37 @@
+import { readFile, stat } from "node:fs/promises";
+import path from "node:path";
+import { writeFileAtomic } from "./atomic-write.js";
+
+/** Keeps the time of a clock that was moved by hand, so that the cluster's time does not go back after a restart. */
+export interface ClockFile {
+  /** Milliseconds since the epoch; undefined if no clock was moved. */
+  read(): Promise<number | undefined>;
+  /** How far the clock was ahead of the machine's when the file was written. */
+  ahead(): Promise<number | undefined>;
+  write(now: number): Promise<void>;
+}
+
+export function clockFile(folder: string): ClockFile {
+  const file = path.join(folder, "clock");
+  const read = async (): Promise<number | undefined> => {
+    const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
+      if (error.code === "ENOENT") return undefined;
+      throw error;
+    });
+    if (text === undefined) return undefined;
+    const now = Date.parse(text.trim());
+    if (Number.isNaN(now))
+      throw new Error(
+        `${file} is damaged: it holds no time, but ${JSON.stringify(text.slice(0, 40))}. Write the cluster's time into it, as in ${new Date().toISOString()}, or delete it`,
+      );
+    return now;
+  };
+  return {
+    read,
+    async ahead() {
+      const now = await read();
+      return now === undefined ? undefined : now - (await stat(file)).mtimeMs;
+    },
+    write: (now) => writeFileAtomic(file, `${new Date(now).toISOString()}\n`),
+  };
+}

@@ -1,0 +1,114 @@
+/** Temporary folders that are removed when their process ends, however it ends. */
+import { mkdtempSync, rmdirSync, rmSync } from "node:fs";
+import { lstat, readdir, rm } from "node:fs/promises";
+import os from "node:os";
+import path from "node:path";
+import { setProcessTempFolder, getProcessTempFolder } from "./process-folder.js";
+import { isOrphaned, processPrefix } from "./owner.js";
+
+const REMOVAL = { recursive: true, force: true, maxRetries: 3 } as const;
+const SIGNALS = ["SIGINT", "SIGTERM"] as const;
+/** Marks this module's listeners, because test runners may load the file more than once. */
+const LISTENER_MARK = Symbol.for("mockube.temporary");
+
+const folders = new Set<string>();
+let lookedForOthers = false;
+
+function removeAll(): void {
+  for (const folder of folders) {
+    try {
+      rmSync(folder, REMOVAL);
+    } catch {
+      // the next start tries again
+    }
+  }
+  folders.clear();
+}
+
+/**
+ * Removes the folders, then lets the signal end the process as it would without a listener. If the program has its own listener, that decides how the process
+ * ends.
+ */
+const onSignal = Object.assign(
+  (signal: NodeJS.Signals): void => {
+    if (process.listeners(signal).some((listener) => !(LISTENER_MARK in listener))) return;
+    removeAll();
+    unlisten();
+    process.kill(process.pid, signal);
+  },
+  { [LISTENER_MARK]: true },
+);
+
+function listen(): void {
+  process.on("exit", removeAll);
+  // first, because other listeners may remove themselves when they are called
+  for (const signal of SIGNALS) process.prependListener(signal, onSignal);
+}
+
+function unlisten(): void {
+  process.off("exit", removeAll);
+  for (const signal of SIGNALS) process.off(signal, onSignal);
+}
+
+/** Makes a new folder for this process. `prefix`: for a folder that stays when the process is killed. */
+export function temporaryFolder(prefix = processPrefix()): string {
+  if (folders.size === 0) listen();
+  const folder = mkdtempSync(path.join(os.tmpdir(), prefix));
+  folders.add(folder);
+  if (!lookedForOthers) void removeOrphaned();
+  lookedForOthers = true;
+  return folder;
+}
+
+/** A folder that stays until the process ends, even if clusters stop. */
+export function processTempFolder(): string {
+  const there = getProcessTempFolder();
+  if (there !== undefined) return there;
+  const folder = temporaryFolder();
+  setProcessTempFolder(folder);
+  return folder;
+}
+
+/** The parent folder of all places. It stays while there are other folders, because making and removing it takes longer than the rest of a fork's start. */
+let shared: string | undefined;
+const places = new Set<string>();
+let count = 0;
+
+/** A path at which the caller can make a folder when it is needed. */
+export function reserveTempPath(): string {
+  shared ??= temporaryFolder();
+  const place = path.join(shared, String(++count));
+  places.add(place);
+  return place;
+}
+
+/** Leaves the folder to the caller, so that it is not removed. */
+export function keepFolder(folder: string): void {
+  if (folders.delete(folder) && folders.size === 0) unlisten();
+}
+
+export async function removeFolder(folder: string): Promise<void> {
+  try {
+    // ten times faster, and enough for most folders, which are empty or were never made
+    rmdirSync(folder);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT") await rm(folder, REMOVAL);
+  }
+  keepFolder(folder);
+  places.delete(folder);
+  if (!shared || places.size > 0 || [...folders].some((other) => other !== shared && other !== getProcessTempFolder())) return;
+  const last = shared;
+  shared = undefined;
+  await removeFolder(last);
+}
+
+/** Removes the folders of processes that were killed. */
+async function removeOrphaned(): Promise<void> {
+  const temporary = os.tmpdir();
+  const names = await readdir(temporary).catch(() => []);
+  for (const name of names.filter(isOrphaned)) {
+    const folder = path.join(temporary, name);
+    const found = await lstat(folder).catch(() => undefined);
+    if (found?.isDirectory() && found.uid === process.getuid?.()) await rm(folder, REMOVAL).catch(() => {});
+  }
+}

@@ -1,0 +1,35 @@
+/** A start with a newer version of Kubernetes upgrades the state folder for good, but only if that start succeeds. */
+import path from "node:path";
+import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
+import { openStore, type Store } from "../../storage/index.js";
+import { readStoredKinds } from "../copies/snapshots/disk.js";
+import { commitAll, diffObjects } from "../copies/snapshots/objects.js";
+import { writeVersionFile } from "./version-file.js";
+
+export interface Upgrade {
+  /** The start has succeeded. */
+  commit(): Promise<void>;
+  /** Brings back the earlier objects and version. Call it when the cluster's store is closed, so that no late write can follow. */
+  rollBack(): Promise<void>;
+}
+
+/** Call this before the version in the folder changes from `previous`. */
+export function beginUpgrade(folder: string, opened: Store, previous: KubernetesVersion): Upgrade {
+  const before = opened.fork();
+  return {
+    commit: () => before.close(),
+    async rollBack() {
+      let store: Store | undefined;
+      try {
+        store = openStore({ file: path.join(folder, "store.db"), fsync: true });
+        await commitAll(store, diffObjects({ store, kinds: readStoredKinds(store) }, { store: before, kinds: readStoredKinds(before) }));
+        // watches must not replay objects of the newer version
+        if (store.revision > before.revision) await store.compact(store.revision);
+        // last, so that after a crash the folder never has objects that are newer than its version
+        writeVersionFile(folder, previous);
+      } finally {
+        await Promise.all([store?.close(), before.close()]);
+      }
+    },
+  };
+}

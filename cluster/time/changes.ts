@@ -1,0 +1,14 @@
+import type { Store, Watcher } from "../../storage/index.js";
+
+/** Leases and Events: no component reacts when they change. */
+const IGNORED_KEYS = /^\/registry\/(leases|events)\//;
+
+/** Calls `onChange` after each commit that a component may react to, until it is stopped. */
+export const watchRelevantChanges = (store: Pick<Store, "watch" | "revision">, onChange: () => void): Watcher =>
+  store.watch({
+    prefix: "/registry/",
+    after: store.revision,
+    onEvents(events) {
+      if (!events.every(({ key }) => IGNORED_KEYS.test(key))) onChange();
+    },
+  });

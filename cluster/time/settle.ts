@@ -1,0 +1,93 @@
+import type { ManualClock } from "../../client/clock/clock.js";
+import type { ActivityTracker } from "../../client/component/types.js";
+import { formatOptionValue } from "../options/rules.js";
+import { createLimiter } from "../../client/limiter.js";
+
+/** The result of moving a clock until the cluster was idle. */
+interface SettleResult {
+  /** How far the clock was moved, in milliseconds. */
+  readonly movedMs: number;
+  /** There is more work beyond the limit, such as an endless back-off or a deadline of tomorrow. */
+  readonly pending: boolean;
+}
+
+/** Moves the clock of a cluster by hand. Calls run one after the other, in their order. */
+export interface ManualTime {
+  /** Milliseconds since the epoch. */
+  now(): number;
+  /** Moves the clock by this many milliseconds, from timer to timer. After each timer it waits until the control plane is idle. */
+  advance(ms: number): Promise<void>;
+  /**
+   * Moves the clock until the cluster has nothing left to do: no queued work, and no timers that matter. Repeated work (leases, resyncs, the schedules of
+   * CronJobs) does not count. Stops after `withinMs` at the latest, because a crashing container restarts for ever.
+   */
+  settle(withinMs?: number): Promise<SettleResult>;
+}
+
+/** How far `settle` moves the clock by default: an hour. */
+const SETTLE_WITHIN_MS = 3_600_000;
+
+/** An invalid number would make the cluster's time invalid. */
+function checkMs(call: string, ms: unknown): void {
+  if (!Number.isFinite(ms)) throw new TypeError(`time.${call} takes milliseconds, such as 3_600_000 for an hour, not ${formatOptionValue(ms)}`);
+}
+
+/** If only leases and Events have changed for this long, all repeated work has run and found nothing to do. */
+const QUIET_MS = 20_000;
+/** The last part before the target time is always passed timer by timer, so that work which a leap has started can finish. */
+const FINAL_STEPPING_MS = 120_000;
+
+/** The time to which the clock may leap directly, without running repeated timers. Undefined: it moves to the next timer. */
+export function nextLeapTarget(now: number, changed: number, wanted = Number.POSITIVE_INFINITY, until = Number.POSITIVE_INFINITY): number | undefined {
+  const to = Math.min(wanted, until - FINAL_STEPPING_MS);
+  return now - changed >= QUIET_MS && to - now > QUIET_MS ? to : undefined;
+}
+
+interface ManualTimeOptions {
+  /** Called with the new time after each call that moves the clock, before that call resolves. */
+  onMoved?(now: number): Promise<void>;
+  /** Reports changes that a component may react to. Without it the clock never leaps. */
+  follow?(onChange: () => void): { stop(): void };
+}
+
+export function manualTime(clock: ManualClock, activity: Pick<ActivityTracker, "idle">, { onMoved = async () => {}, follow }: ManualTimeOptions = {}): ManualTime {
+  const inTurn = createLimiter();
+  /** Moves the clock from timer to timer up to `until`, while `goOn` returns true. It leaps when nothing changes. */
+  const run = async (until: number, goOn: () => boolean): Promise<void> => {
+    let changed = follow ? clock.now() : Number.POSITIVE_INFINITY;
+    const following = follow?.(() => {
+      changed = clock.now();
+    });
+    try {
+      await activity.idle();
+      for (let next = clock.next(); goOn() && next !== undefined && next <= until; next = clock.next()) {
+        const to = nextLeapTarget(clock.now(), changed, clock.wanted(), until);
+        if (to === undefined) clock.advance(next - clock.now());
+        else await clock.leap(to, () => activity.idle());
+        await activity.idle();
+      }
+    } finally {
+      following?.stop();
+    }
+  };
+  return {
+    now: () => clock.now(),
+    advance: (ms) =>
+      inTurn(async () => {
+        checkMs("advance", ms);
+        const until = clock.now() + ms;
+        await run(until, () => true);
+        clock.advance(until - clock.now());
+        await activity.idle();
+        await onMoved(clock.now());
+      }),
+    settle: (withinMs = SETTLE_WITHIN_MS) =>
+      inTurn(async () => {
+        checkMs("settle", withinMs);
+        const from = clock.now();
+        await run(from + withinMs, () => clock.pending);
+        await onMoved(clock.now());
+        return { movedMs: clock.now() - from, pending: clock.pending };
+      }),
+  };
+}

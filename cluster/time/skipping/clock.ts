@@ -1,0 +1,87 @@
+import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
+import { steadyClock } from "../../../client/clock/steady-clock.js";
+import type { Timer } from "../../../client/component/types.js";
+import { createClientTracker, type ClientTracker } from "./client-tracker.js";
+
+/** A clock that follows the machine's, and can leap ahead of it. */
+export interface SkippingClock extends ManualClock {
+  /** The clients that may wait for something, or react to a change. */
+  readonly guests: ClientTracker;
+  /** Calls the listener when a timer is set that a client may wait for, and when a client's request begins or ends. */
+  onChange(listener: () => void): void;
+  stop(): void;
+}
+
+export const isSkipping = (clock: object): clock is SkippingClock => "guests" in clock;
+
+/** `start` in milliseconds since the epoch. */
+export function skippingClock(start: number): SkippingClock {
+  const machine = steadyClock();
+  // its time stays at the last timer that has run
+  const timers = manualClock(start);
+  let ahead = start - machine.now();
+  /** The number of current leaps: `advance` may be called while the clock skips. */
+  let leaps = 0;
+  let stopped = false;
+  let changed = (): void => {};
+  let next: { readonly due: number; readonly timer: Timer } | undefined;
+
+  const now = (): number => Math.max(timers.now(), machine.now() + ahead);
+  const runDue = (): void => {
+    next = undefined;
+    if (leaps > 0) return;
+    timers.advance(now() - timers.now());
+    arm();
+  };
+  /** Sets a timer of the machine for the next timer of this clock. */
+  const arm = (): void => {
+    const due = timers.next();
+    if (stopped || due === undefined || (next && next.due <= due)) return;
+    machine.clearTimeout(next?.timer);
+    next = { due, timer: machine.setTimeout(runDue, due - now()) };
+  };
+  const rearm = (): void => {
+    machine.clearTimeout(next?.timer);
+    next = undefined;
+    arm();
+  };
+  return {
+    now,
+    setTimeout(run, ms, repeats) {
+      const timer = timers.setTimeout(run, Math.max(ms, 0) + now() - timers.now(), repeats);
+      arm();
+      if (repeats !== "periodic") changed();
+      return timer;
+    },
+    clearTimeout: (timer) => timers.clearTimeout(timer),
+    advance(ms) {
+      const until = now() + Math.max(ms, 0);
+      timers.advance(until - timers.now());
+      ahead = Math.max(ahead, until - machine.now());
+      rearm();
+    },
+    async leap(to, rest) {
+      leaps++;
+      ahead = Math.max(ahead, to - machine.now());
+      for (let due = timers.next(); !stopped && due !== undefined && due <= to; due = timers.next()) {
+        timers.advance(due - timers.now());
+        await rest();
+      }
+      leaps--;
+      rearm();
+    },
+    next: () => timers.next(),
+    wanted: () => timers.wanted(),
+    get pending() {
+      return timers.pending;
+    },
+    guests: createClientTracker(() => changed()),
+    onChange(listener) {
+      changed = listener;
+    },
+    stop() {
+      stopped = true;
+      machine.clearTimeout(next?.timer);
+    },
+  };
+}

@@ -1,0 +1,88 @@
+/** Moves the cluster's time on by itself. docs/testing.md describes it for users. */
+import type { ActivityTracker } from "../../../client/component/types.js";
+import type { Store } from "../../../storage/index.js";
+import { watchRelevantChanges } from "../changes.js";
+import type { SkippingClock } from "./clock.js";
+import { type SkipState, delayBeforeSkip } from "./delay.js";
+
+interface SkippingOptions {
+  readonly clock: SkippingClock;
+  readonly activity: Pick<ActivityTracker, "idle">;
+  readonly store: Pick<Store, "watch" | "revision">;
+  /** Saves the new time before anything happens at it. */
+  readonly keep?: (now: number) => Promise<void>;
+  /** Called if saving fails. Time skips all the same. */
+  onError(error: unknown): void;
+}
+
+/** How long in real time the work of a due timer may take before the next timer runs: a webhook may be slow, and other timers wait. */
+const TIMER_WORK_TIMEOUT_MS = 100;
+
+/** Moves the clock to the next timer that matters, whenever the cluster is idle. */
+export function startSkipping({ clock, activity, store, keep, onError }: SkippingOptions): { stop(): Promise<void> } {
+  let stopped = false;
+  let kept: Promise<void> | undefined;
+  let lastChange = 0;
+  let lastLeap = 0;
+  /** The number of leaps since the last request of a client. */
+  let leaps = 0;
+  let wake = (): void => {};
+  const { guests } = clock;
+  const watcher = watchRelevantChanges(store, () => {
+    lastChange = performance.now();
+  });
+  clock.onChange(() => wake());
+
+  const sleep = (ms: number): Promise<void> =>
+    new Promise((resolve) => {
+      const timer = Number.isFinite(ms) ? setTimeout(() => wake(), Math.min(ms, 0x7fffffff)).unref() : undefined;
+      wake = () => {
+        clearTimeout(timer);
+        wake = () => {};
+        resolve();
+      };
+    });
+  const rest = async (): Promise<void> => {
+    let limit: NodeJS.Timeout | undefined;
+    await Promise.race([activity.idle(), new Promise((resolve) => (limit = setTimeout(resolve, TIMER_WORK_TIMEOUT_MS)))]);
+    clearTimeout(limit);
+  };
+  const moment = (): SkipState => ({
+    now: performance.now(),
+    dueIn: (clock.wanted() ?? Number.POSITIVE_INFINITY) - clock.now(),
+    isAsked: guests.hasPendingRequests,
+    isWatched: guests.hasConnections,
+    lastAsked: guests.lastRequestAt,
+    lastChange,
+    lastLeap,
+    leaps,
+  });
+  const run = async (): Promise<void> => {
+    for (;;) {
+      await activity.idle();
+      if (stopped) return;
+      const pause = delayBeforeSkip(moment());
+      if (pause > 0) {
+        await sleep(pause);
+        continue;
+      }
+      const to = clock.wanted() as number;
+      kept = keep?.(to).catch(onError);
+      await kept;
+      if (stopped) return;
+      leaps = guests.lastRequestAt > lastLeap ? 1 : leaps + 1;
+      lastLeap = performance.now();
+      await clock.leap(to, rest);
+    }
+  };
+  void run();
+  return {
+    async stop() {
+      stopped = true;
+      watcher.stop();
+      clock.stop();
+      wake();
+      await kept;
+    },
+  };
+}

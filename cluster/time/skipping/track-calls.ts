@@ -1,0 +1,22 @@
+import type { Clock } from "../../../client/component/types.js";
+import { isSkipping } from "./clock.js";
+
+type AnyFunction = (...args: unknown[]) => unknown;
+
+/** The same client or object. With a skipping clock, each call counts as a sign that a client waits, so that time does not slow down. */
+export const trackCalls = <T extends object>(clock: Clock, client: T): T => (isSkipping(clock) ? reportCalls(client, clock.guests.noteRequest) : client);
+
+/** An object that reports its calls, and those of the clients that it returns: `client.as(…)`, `client.resource(…)`. */
+function reportCalls<T extends object>(inner: T, onCall: () => void): T {
+  return new Proxy(inner, {
+    get(target, name) {
+      const value: unknown = Reflect.get(target, name);
+      if (typeof value !== "function") return value;
+      return (...args: unknown[]) => {
+        onCall();
+        const answer = (value as AnyFunction).apply(target, args);
+        return name === "as" || name === "resource" ? reportCalls(answer as object, onCall) : answer;
+      };
+    },
+  });
+}

@@ -1,0 +1,16 @@
+/** `/localhost.crt` and `/localhost.key`. They are made when a container reads one of them, so the repository needs no private key. */
+import { type FileEntry, file } from "../../files/layer.js";
+import type { TlsIdentity } from "../../kernel/secure.js";
+import { selfSigned } from "./self-signed.js";
+
+let identity: TlsIdentity | undefined;
+
+const made = (part: "cert" | "key"): FileEntry => ({
+  ...file(""),
+  get content() {
+    identity ??= selfSigned();
+    return identity[part];
+  },
+});
+
+export const LOCALHOST: Readonly<Record<string, FileEntry>> = { "localhost.crt": made("cert"), "localhost.key": made("key") };

@@ -1,0 +1,97 @@
+/** The conversion webhook of Kubernetes' own tests, for CronTabs of stable.example.com. Source: test/images/agnhost/crd-conversion-webhook. */
+import { quote } from "../../../api/machinery/field.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import type { Process } from "../../program.js";
+import { readFlags } from "../go/flags.js";
+import { jsonOf } from "../go/format.js";
+import { log } from "../go/log.js";
+import { failed, notFound, createTextResponse } from "../go/web.js";
+import { type WebHandler, CUT, type WebResponse } from "../web/http.js";
+import { FATAL, identityOf, LOG_FLAGS, TLS_FLAGS } from "./identity.js";
+import { readReview } from "./reviews.js";
+import type { AgnhostCommand } from "./servers.js";
+import { serve } from "./serving.js";
+
+const [V1, V2] = ["stable.example.com/v1", "stable.example.com/v2"];
+const REVIEWS = ["apiextensions.k8s.io/v1", "apiextensions.k8s.io/v1beta1"];
+
+/** A failed conversion, as a Status. */
+class AgnhostConversionError extends Error {}
+
+type Custom = KubeObject & { readonly hostPort?: string; readonly host?: string; readonly port?: string };
+
+/** `hostPort` of v1 is `host` and `port` of v2. Error: Failure. */
+function converted(object: Custom, to: string): Custom {
+  const { apiVersion: from = "", hostPort, host, port, ...rest } = object;
+  if (to === from) throw new AgnhostConversionError(`conversion from a version to itself should not call the webhook: ${to}`);
+  if (from !== V1 && from !== V2) throw new AgnhostConversionError(`unexpected conversion version ${quote(from)}`);
+  if (to !== V1 && to !== V2) throw new AgnhostConversionError(`unexpected conversion version ${quote(to)}`);
+  if (from === V1) {
+    if (hostPort === undefined) return { ...object, apiVersion: to };
+    const parts = hostPort.split(":");
+    if (parts.length !== 2) throw new AgnhostConversionError(`invalid hostPort value \`${hostPort}\``);
+    return { ...rest, apiVersion: to, host: parts[0] as string, port: parts[1] as string };
+  }
+  return host === undefined && port === undefined ? { ...object, apiVersion: to } : { ...rest, apiVersion: to, hostPort: `${host ?? ""}:${port ?? ""}` };
+}
+
+interface ConversionReview {
+  readonly kind?: string;
+  readonly apiVersion?: string;
+  readonly request?: { readonly uid: string; readonly desiredAPIVersion: string; readonly objects: readonly Custom[] };
+}
+
+/** Fields in Go's order, with an empty request. */
+function answered({ kind, apiVersion, request }: ConversionReview): WebResponse {
+  if (!request) return CUT;
+  let [objects, result]: [string, object] = ["null", { metadata: {}, status: "Success" }];
+  try {
+    const all = (request.objects ?? []).map((object) => converted(object, request.desiredAPIVersion));
+    if (all.length > 0) objects = `[${all.map(jsonOf).join(",")}]`;
+  } catch (error) {
+    // upstream's handler panics for input that it does not expect
+    if (!(error instanceof AgnhostConversionError)) return CUT;
+    result = { metadata: {}, status: "Failure", message: error.message };
+  }
+  const response = `{"uid":${quote(request.uid)},"convertedObjects":${objects},"result":${JSON.stringify(result)}}`;
+  return createTextResponse(
+    `{"kind":"${kind}","apiVersion":"${apiVersion}","request":{"uid":"","desiredAPIVersion":"","objects":null},"response":${response}}\n`,
+  );
+}
+
+async function convert(process: Process, type: string, body: string): Promise<WebResponse> {
+  const undecoded = (why: string): string => `failed to deserialize body (${body}) with error ${why}`;
+  const review =
+    type === "application/json" ? readReview<ConversionReview>(body, "ConversionReview", REVIEWS, undecoded) : `invalid Content-Type header \`${type}\``;
+  if (typeof review !== "string") return answered(review);
+  await log(process, review, "E", "framework.go:139");
+  return failed(review, 400);
+}
+
+const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount/token";
+
+/** What the pod lacks for client-go's in-cluster configuration. Source: rest.InClusterConfig. */
+function missing({ env, files }: Process): string | undefined {
+  if (!env.get("KUBERNETES_SERVICE_HOST") || !env.get("KUBERNETES_SERVICE_PORT"))
+    return "unable to load in-cluster configuration, KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT must be defined";
+  return files.kind(ACCOUNT) === undefined ? `open ${ACCOUNT}: no such file or directory` : undefined;
+}
+
+export const crdConversionWebhook: AgnhostCommand = async (process, words) => {
+  const { flags } = readFlags(words, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443 }, { v: "v" });
+  const lack = missing(process);
+  if (lack !== undefined) {
+    await log(process, lack, "F", "config.go:31");
+    return FATAL;
+  }
+  const identity = await identityOf(process, flags, "config.go:43");
+  if (!identity) return FATAL;
+  const answer: WebHandler = async ({ path, headers, body }, child) => {
+    if (path === "/readyz") return createTextResponse("ok");
+    if (path !== "/crdconvert") return notFound();
+    const text = body.toString();
+    if (flags.v >= 2) await log(child, `handling request: ${text}`, "I", "framework.go:135");
+    return convert(child, headers["content-type"] ?? "", text);
+  };
+  return serve(process, [[flags.port, answer, identity]]);
+};

@@ -1,0 +1,72 @@
+/** Source: test/images/agnhost/port-forward-tester and tcp-reset. */
+import type { Duplex } from "node:stream";
+import { quote } from "../../../api/machinery/field.js";
+import { readFlags } from "../go/flags.js";
+import { log } from "../go/log.js";
+import { stop } from "../signals.js";
+import { finish } from "../write.js";
+import type { AgnhostCommand } from "./servers.js";
+
+export const portForwardTester: AgnhostCommand = async (process) => {
+  const say = (text: string, code = 0): Promise<number> => finish(process.stdout, `${text}\n`, code);
+  const port = Number(process.env.get("BIND_PORT"));
+  let close = (): void => {};
+  const accepted = new Promise<Duplex>((resolve) => {
+    close = process.machine.network.listen(port, resolve);
+  });
+  try {
+    const connection = await process.until(accepted);
+    connection.on("error", () => connection.destroy());
+    await say("Accepted client connection");
+    const expected = process.env.get("EXPECTED_CLIENT_DATA") ?? "";
+    if (expected !== "") {
+      let data = "";
+      const received = new Promise<void>((resolve) => {
+        const take = (chunk: Buffer): void => {
+          data += chunk.toString();
+          if (data.length >= expected.length) resolve();
+        };
+        connection.on("data", take);
+        connection.on("end", resolve);
+        connection.on("close", resolve);
+      });
+      await process.until(received);
+      if (data.length < expected.length) return await say(`Expected to read ${expected.length} bytes from client, but got ${data.length} instead. err=EOF`, 2);
+      if (!data.startsWith(expected)) return await say(`Expect to read ${quote(expected)}, but got ${quote(data.slice(0, expected.length))}. err=<nil>`, 3);
+      await say("Received expected client data");
+    }
+    const numbers: number[] = [];
+    for (const name of ["CHUNKS", "CHUNK_SIZE", "CHUNK_INTERVAL"]) {
+      const text = process.env.get(name) ?? "";
+      if (!/^-?\d+$/.test(text)) return await say(`Error parsing ${name} ${quote(text)}: strconv.Atoi: parsing ${quote(text)}: invalid syntax`, 1);
+      numbers.push(Number(text));
+    }
+    const [chunks, size, interval] = numbers;
+    for (let i = 0; i < chunks; i++) {
+      await process.until(new Promise<void>((resolve) => connection.write("x".repeat(size), () => resolve())));
+      if (i + 1 < chunks) await process.sleep(interval);
+    }
+    await say("Shutting down connection");
+    connection.end();
+    return await say("Done");
+  } finally {
+    close();
+  }
+};
+
+export const tcpReset: AgnhostCommand = async (process, words) => {
+  const { flags } = readFlags(words, { port: 8080 });
+  const close = process.machine.network.listen(flags.port, (connection) => {
+    connection.on("error", () => {});
+    connection.once("data", () => connection.destroy());
+  });
+  try {
+    await log(process, `Serving on port ${flags.port}.\n`);
+    await stop(process)();
+    await log(process, "Shutting down after receiving signal: terminated.\n");
+    await log(process, "Awaiting pod deletion.\n");
+    return 0;
+  } finally {
+    close();
+  }
+};

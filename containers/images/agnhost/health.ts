@@ -1,0 +1,69 @@
+/** Answers gRPC's health checks. Source: test/images/agnhost/grpc-health-checking. */
+import type { ServerHttp2Stream } from "node:http2";
+import { formatDuration } from "../../../api/kinds/time.js";
+import type { Process } from "../../program.js";
+import { readFlags } from "../go/flags.js";
+import { log } from "../go/log.js";
+import { notFound, createTextResponse } from "../go/web.js";
+import { acceptConnections } from "../listener.js";
+import type { AgnhostCommand } from "./servers.js";
+import { serve } from "./serving.js";
+
+const FLAGS = { port: 5000, "http-port": 8080, "delay-unhealthy-sec": -1, service: "", "tls-cert-file": "", "tls-private-key-file": "" };
+const [SERVING, NOT_SERVING] = [1, 2];
+const [OK, NOT_FOUND, UNIMPLEMENTED] = [0, 5, 12];
+const PREFIX = 5;
+
+/** The only field of a HealthCheckRequest, after the five-byte prefix of each message. */
+const serviceIn = (message: Buffer): string => (message[PREFIX] === 0x0a ? message.subarray(PREFIX + 2, PREFIX + 2 + message[PREFIX + 1]).toString() : "");
+
+function answer(stream: ServerHttp2Stream, code: number, text: string, status?: number): void {
+  const trailers = { "grpc-status": String(code), ...(text ? { "grpc-message": text } : {}) };
+  if (status === undefined) {
+    stream.respond({ ":status": 200, "content-type": "application/grpc", ...trailers }, { endStream: true });
+    return;
+  }
+  stream.on("wantTrailers", () => stream.sendTrailers(trailers));
+  stream.respond({ ":status": 200, "content-type": "application/grpc" }, { waitForTrailers: true });
+  stream.end(Buffer.of(0, 0, 0, 0, 2, 0x08, status));
+}
+
+export const grpcHealthChecking: AgnhostCommand = async (process, words) => {
+  const { flags } = readFlags(words, FLAGS);
+  const since = process.now();
+  const delay = flags["delay-unhealthy-sec"];
+  let isForced: boolean | undefined;
+  const isIll = (): boolean => isForced === true || (delay >= 0 && process.now() - since >= delay * 1000);
+
+  const { createServer } = await import("node:http2");
+  const server = createServer();
+  server.on("stream", (stream, headers) => {
+    const chunks: Buffer[] = [];
+    stream.on("error", () => stream.destroy());
+    stream.on("data", (chunk: Buffer) => chunks.length < 100 && chunks.push(chunk));
+    stream.on("end", () => {
+      if (headers[":path"] !== "/grpc.health.v1.Health/Check") answer(stream, UNIMPLEMENTED, "unimplemented");
+      else if (serviceIn(Buffer.concat(chunks)) !== flags.service) answer(stream, NOT_FOUND, "unknown service");
+      else answer(stream, OK, "", isIll() ? NOT_SERVING : SERVING);
+    });
+  });
+  const close = acceptConnections(process, flags.port, (connection) => void server.emit("connection", connection));
+
+  const mark = (isSick: boolean) => async (child: Process) => {
+    await log(child, isSick ? "Mark as unhealthy" : "Mark as healthy");
+    isForced = isSick;
+    return createTextResponse(formatDuration(child.now() - since));
+  };
+  try {
+    await log(process, `Http server starting to listen on :${flags["http-port"]}`);
+    await log(process, `gRPC server starting to listen on :${flags.port}`);
+    return await serve(process, [
+      [
+        flags["http-port"],
+        ({ path }, child) => (path === "/make-not-serving" ? mark(true)(child) : path === "/make-serving" ? mark(false)(child) : notFound()),
+      ],
+    ]);
+  } finally {
+    close();
+  }
+};

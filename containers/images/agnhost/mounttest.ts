@@ -1,0 +1,115 @@
+/** Source: test/images/agnhost/mounttest. */
+import { quote } from "../../../api/machinery/field.js";
+import { SystemError } from "../../errors.js";
+import type { Process } from "../../program.js";
+import { readFlags } from "../go/flags.js";
+import { modeOf, permOf } from "../go/format.js";
+
+const FLAGS = {
+  fs_type: "",
+  file_mode: "",
+  file_perm: "",
+  file_owner: "",
+  new_file_0644: "",
+  new_file_0666: "",
+  new_file_0660: "",
+  new_file_0777: "",
+  file_content: "",
+  file_content_in_loop: "",
+  retry_time: 180,
+  break_on_expected_content: true,
+};
+const INITIAL = "mount-tester new file\n";
+const PAUSE = 2000;
+
+/** The numbers of file systems in statfs; unknown ones have ext4's. */
+const MAGIC: Readonly<Record<string, string>> = { tmpfs: "tmpfs", overlay: "2035054128", xfs: "1481003842", nfs: "26985", ext4: "61267" };
+
+/** An error of Go's os package: `open /x: no such file or directory`. */
+const because = (call: string, path: string, error: SystemError): string => `${call} ${path}: ${error.message.toLowerCase()}`;
+
+function fsType({ files }: Process, path: string): string {
+  const real = `${files.real(path)}/`;
+  const inside = files.mounts().filter((mount) => real.startsWith(mount.path === "/" ? "/" : `${mount.path}/`));
+  const { type = "" } = inside.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
+  return MAGIC[type] ?? MAGIC.ext4;
+}
+
+export async function mounttest(process: Process, words: readonly string[]): Promise<number> {
+  const { flags } = readFlags(words, FLAGS);
+  const { files, stdout } = process;
+  let code = 0;
+  /** Prints the result of `look`; `fault` words its error. */
+  const step = async (path: string, look: () => string, fault: (error: SystemError) => string): Promise<void> => {
+    if (path === "") return;
+    let text: string;
+    try {
+      text = look();
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      text = fault(error);
+      code = 1;
+    }
+    await stdout.write(`${text}\n`);
+  };
+  const read = (path: string): string => Buffer.from(files.read(path)).toString();
+  const content = (path: string): Promise<void> =>
+    step(
+      path,
+      () => `content of file ${quote(path)}: ${read(path)}`,
+      (error) => `error reading file content for ${quote(path)}: ${because("open", path, error)}`,
+    );
+  const statError =
+    (path: string) =>
+    (error: SystemError): string =>
+      `error from Stat(${quote(path)}): ${because("stat", path, error)}`;
+  files.umask = 0;
+
+  const { fs_type: type, file_mode: mode, file_perm: perm, file_owner: owner } = flags;
+  await step(
+    type,
+    () => `mount type of ${quote(type)}: ${fsType(process, type)}`,
+    (error) => `error from statfs(${quote(type)}): ${error.message.toLowerCase()}`,
+  );
+  for (const bits of ["0644", "0666", "0660", "0777"] as const) {
+    const path = flags[`new_file_${bits}`];
+    if (path === "") continue;
+    try {
+      files.write(path, INITIAL, { mode: Number.parseInt(bits, 8) });
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      await stdout.write(`error writing new file ${quote(path)}: ${because("open", path, error)}\n`);
+      code = 1;
+      continue;
+    }
+    await content(path);
+  }
+  await step(mode, () => `mode of file ${quote(mode)}: ${modeOf(files.stat(mode))}`, statError(mode));
+  await step(perm, () => `perms of file ${quote(perm)}: ${permOf(files.stat(perm))}`, statError(perm));
+  await step(
+    owner,
+    () => {
+      const { uid, gid } = files.stat(owner);
+      return `owner UID of ${quote(owner)}: ${uid}\nowner GID of ${quote(owner)}: ${gid}`;
+    },
+    (error) => `error from stat(${quote(owner)}): ${error.message.toLowerCase()}`,
+  );
+  await content(flags.file_content);
+
+  const path = flags.file_content_in_loop;
+  const until = process.now() + flags.retry_time * 1000;
+  while (path !== "" && process.now() < until) {
+    let text: string;
+    try {
+      text = read(path);
+      await stdout.write(`content of file ${quote(path)}: ${text}\n`);
+      if (flags.break_on_expected_content && text === INITIAL) break;
+      if (flags.break_on_expected_content) await stdout.write(`Unexpected content. Expected: ${INITIAL}. Retrying\n`);
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      await stdout.write(`Error reading file ${path}: ${because("open", path, error)}, retrying\n`);
+    }
+    await process.sleep(PAUSE);
+  }
+  return code;
+}

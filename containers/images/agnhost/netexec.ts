@@ -1,0 +1,214 @@
+/** Source: test/images/agnhost/netexec. */
+import { quote } from "../../../api/machinery/field.js";
+import { goPlain } from "../../../api/kinds/go-fmt.js";
+import { formatDuration } from "../../../api/kinds/time.js";
+import { ProcessEnded, SystemError } from "../../errors.js";
+import { pipe } from "../../kernel/pipe.js";
+import type { Process } from "../../program.js";
+import { allOf } from "../../shell/streams.js";
+import { NameError, Unreachable } from "../../shell/system/connection.js";
+import { readFlags } from "../go/flags.js";
+import { jsonOf, readDuration } from "../go/format.js";
+import { log } from "../go/log.js";
+import { failed, notFound, redirected, createTextResponse } from "../go/web.js";
+import { textFrom } from "../web/client.js";
+import type { WebHandler, WebResponse, WebRequest } from "../web/http.js";
+import { identityOf, TLS_FLAGS } from "./identity.js";
+import { serve } from "./serving.js";
+import { askByUdp, serveUdp, UdpError } from "./udp.js";
+
+const FLAGS = {
+  "http-port": 8080,
+  ...TLS_FLAGS,
+  "udp-port": 8081,
+  "sctp-port": -1,
+  "http-override": "",
+  "udp-listen-addresses": "",
+  "delay-shutdown": 0,
+};
+
+/** The first value of a name, in the body or the query. */
+const formValue = ({ query, body, headers }: WebRequest, name: string): string => {
+  const isForm = headers["content-type"]?.startsWith("application/x-www-form-urlencoded");
+  return (isForm ? new URLSearchParams(body.toString()).get(name) : null) ?? query.get(name) ?? "";
+};
+
+const readInt = (text: string): number | undefined => (/^[-+]?\d+$/.test(text) ? Number(text) : undefined);
+
+/** `2026-01-02 03:04:05.678 +0000 UTC m=+1.234` */
+function nowText(process: Process, since: number): string {
+  const at = new Date(process.now()).toISOString();
+  const fraction = at.slice(19, 23).replace(/\.?0+$/, "");
+  return `${at.slice(0, 10)} ${at.slice(11, 19)}${fraction} +0000 UTC m=+${((process.now() - since) / 1000).toFixed(9)}`;
+}
+
+/** Runs a shell command and returns its whole output, and Go's text for its exit code. */
+async function shell(process: Process, command: string): Promise<{ output?: string; error?: string }> {
+  const { reader, writer } = pipe();
+  reader.hold();
+  const read = (): Promise<Uint8Array | undefined> => process.until(new Promise((resolve) => reader.source?.take(resolve)));
+  const child = process.run({ args: ["/bin/sh", "-c", command], descriptors: new Map([...process.descriptors, [1, writer], [2, writer]]) });
+  const output = (await allOf(process, { read, unread() {} })).toString();
+  reader.release();
+  const code = await process.until(child.exited);
+  return { ...(output ? { output } : {}), ...(code ? { error: `exit status ${code}` } : {}) };
+}
+
+async function dial(process: Process, request: WebRequest): Promise<WebResponse> {
+  const [host, port, path, protocol, tries] = ["host", "port", "request", "protocol", "tries"].map((name) => request.query.get(name) ?? "");
+  await log(process, `GET /dial?host=${host}&protocol=${protocol}&port=${port}&request=${path}&tries=${tries}`);
+  const count = tries === "" ? 1 : readInt(tries);
+  if (count === undefined) return failed(`tries parameter is invalid. strconv.Atoi: parsing ${quote(tries)}: invalid syntax`, 400);
+  if (path === "") return failed("request parameter not specified. <nil>", 400);
+  if (!["", "http", "udp"].includes(protocol.toLowerCase())) return failed(`unsupported protocol. ${protocol}`, 400);
+  const [errors, responses]: [string[], string[]] = [[], []];
+  for (let i = 0; i < Math.min(count, 1000); i++)
+    try {
+      const isUdp = protocol.toLowerCase() === "udp";
+      responses.push(await (isUdp ? askByUdp(process, host, Number(port), path) : textFrom(process, host, Number(port), `/${path}`)));
+    } catch (error) {
+      if (error instanceof ProcessEnded) throw error;
+      if (error instanceof NameError) return failed(`host and/or port param are invalid. lookup ${host}: no such host`, 400);
+      if (error instanceof UdpError) {
+        errors.push(error.message);
+        continue;
+      }
+      const text =
+        error instanceof SystemError || error instanceof Unreachable ? `dial tcp ${host}:${port}: connect: ${error.message.toLowerCase()}` : String(error);
+      errors.push(`Get "http://${host}:${port}/${path}": ${text}`);
+    }
+  return createTextResponse(jsonOf({ ...(responses.at(-1) ? { responses } : {}), ...(errors.length > 0 ? { errors } : {}) }));
+}
+
+/** The file in a multipart form. */
+function uploaded({ headers, body }: WebRequest): Buffer | undefined {
+  const [, boundary] = /boundary="?([^";]+)"?/.exec(headers["content-type"] ?? "") ?? [];
+  if (boundary === undefined) return undefined;
+  const text = body.toString("latin1");
+  for (const part of text.split(`--${boundary}`)) {
+    const start = part.indexOf("\r\n\r\n");
+    if (start >= 0 && /name="file"/.test(part.slice(0, start))) return Buffer.from(part.slice(start + 4, -2), "latin1");
+  }
+  return undefined;
+}
+
+export async function netexec(process: Process, words: readonly string[]): Promise<number> {
+  const { flags } = readFlags(words, FLAGS);
+  const since = process.now();
+  const port = flags["http-port"];
+  const isReady = flags["udp-port"] !== -1 || flags["sctp-port"] !== -1;
+  let isStopping = false;
+  /** Undefined: a signal has stopped the server. */
+  let exit: (code: number | undefined) => void = () => {};
+  const over = new Promise<number | undefined>((resolve) => (exit = resolve));
+
+  type Handler = (child: Process, request: WebRequest) => WebResponse | Promise<WebResponse>;
+  const hostname: Handler = ({ machine }) => createTextResponse(machine.hostname);
+  const quiet =
+    (text: string, handler: Handler): Handler =>
+    async (child, request) => {
+      await log(child, text);
+      return handler(child, request);
+    };
+  const routes: Readonly<Record<string, Handler>> = {
+    "/clientip": quiet("GET /clientip", (_, { from }) => createTextResponse(from)),
+    "/serverport": quiet("GET /serverport", () => createTextResponse(String(port))),
+    "/hostname": quiet("GET /hostname", hostname),
+    "/hostName": quiet("GET /hostName", hostname),
+    "/healthz": quiet("GET /healthz", () => createTextResponse("", isReady ? 200 : 412)),
+    "/readyz": quiet("GET /readyz", () =>
+      isStopping ? createTextResponse("shutting down", 503) : isReady ? createTextResponse("ok") : createTextResponse("", 412),
+    ),
+    "/dial": dial,
+    async "/echo"(child, request) {
+      const [msg, code] = [formValue(request, "msg"), formValue(request, "code")];
+      await log(child, `GET /echo?msg=${msg}&code=${code}`);
+      const status = code === "" ? 200 : readInt(code);
+      return status === undefined ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`) : createTextResponse(msg, status);
+    },
+    async "/header"(child, request) {
+      const key = formValue(request, "key");
+      await log(child, key ? `GET /header?key=${key}` : "GET /header");
+      if (key) return createTextResponse(String(request.headers[key.toLowerCase()] ?? ""));
+      const named = Object.entries(request.headers).map(([name, value]) => [name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()), [value].flat()]);
+      return createTextResponse(jsonOf(Object.fromEntries(named)));
+    },
+    async "/exit"(child, request) {
+      const [code, timeout, wait] = [formValue(request, "code"), formValue(request, "timeout"), formValue(request, "wait")];
+      await log(child, `GET /exit?code=${code}&timeout=${timeout}&wait=${wait}`);
+      const [ms, number] = [wait === "" ? 0 : readDuration(wait), code === "" ? 0 : readInt(code)];
+      const allowed = timeout === "" ? 0 : readDuration(timeout);
+      if (allowed === undefined) return createTextResponse(`argument 'timeout' must be a valid golang duration or empty, got ${quote(timeout)}\n`);
+      if (ms === undefined) return createTextResponse(`argument 'wait' must be a valid golang duration or empty, got ${quote(wait)}\n`);
+      if (number === undefined) return createTextResponse(`argument 'code' must be an integer [0-127] or empty, got ${quote(code)}\n`);
+      await log(
+        child,
+        `Will begin shutdown in ${formatDuration(ms)}, allowing ${formatDuration(allowed)} for connections to close, then will exit with ${number}`,
+      );
+      if (ms > 0) await child.sleep(ms);
+      exit(number);
+      return createTextResponse("");
+    },
+    async "/shutdown"(child) {
+      await log(child, "GET /shutdown");
+      exit(0);
+      return createTextResponse("");
+    },
+    async "/redirect"(child, request) {
+      const [location, code] = [formValue(request, "location"), formValue(request, "code")];
+      await log(child, `${request.method} /redirect?msg=${location}&code=${code}`);
+      const status = code === "" ? 302 : readInt(code);
+      return status === undefined ? createTextResponse(`argument 'code' must be an integer or empty, got ${quote(code)}\n`) : redirected(location, status);
+    },
+    async "/shell"(child, request) {
+      const command = formValue(request, "shellCommand") || formValue(request, "cmd");
+      await log(child, `GET /shell?cmd=${command}`);
+      const result = await shell(child, command);
+      await log(child, `Output: ${goPlain(result)}`);
+      return createTextResponse(jsonOf(result));
+    },
+    async "/upload"(child, request) {
+      await log(child, "GET /upload");
+      const file = uploaded(request);
+      if (!file) return createTextResponse(jsonOf({ error: "Unable to upload file." }));
+      const path = `/uploads/upload${Math.floor(Math.random() * 1e9)}`;
+      child.files.write(path, file, { mode: 0o700 });
+      await log(child, `Wrote upload to ${path}`);
+      return createTextResponse(jsonOf({ output: path }), 201);
+    },
+  };
+  const route: Handler = async (child, request) => {
+    if (Object.hasOwn(routes, request.path)) return routes[request.path](child, request);
+    await log(child, "GET /");
+    return createTextResponse(`NOW: ${nowText(child, since)}`);
+  };
+  const override = flags["http-override"];
+  const answer: WebHandler = (request, child) => {
+    if (override === "") return route(child, request);
+    const [path = "", query = ""] = override.split(/\?(.*)/s, 2);
+    return path.startsWith("/") ? route(child, { ...request, method: "GET", target: override, path, query: new URLSearchParams(query) }) : notFound();
+  };
+
+  const identity = flags["tls-cert-file"] === "" ? undefined : await identityOf(process, flags, "log.go:245");
+  if (flags["tls-cert-file"] !== "" && !identity) return 1;
+  await log(process, `Started HTTP server on port ${port}`);
+  const closeUdp = flags["udp-port"] === -1 ? undefined : await serveUdp(process, flags["udp-port"]);
+  const end = async (): Promise<number> => {
+    process.on("TERM", () => {
+      isStopping = true;
+      exit(undefined);
+    });
+    const code = await process.until(over);
+    const delay = flags["delay-shutdown"];
+    if (code === undefined && delay > 0) {
+      await log(process, `Sleeping ${delay} seconds before terminating...`);
+      await process.sleep(delay * 1000);
+    }
+    return code ?? 0;
+  };
+  try {
+    return await serve(process, [[port, answer, identity]], end);
+  } finally {
+    closeUdp?.();
+  }
+}

@@ -1,0 +1,34 @@
+/** A self-signed certificate for localhost, like the one that agnhost contains. */
+import { generateKeyPairSync, sign } from "node:crypto";
+import { TAG } from "../../../api/kinds/certificates/der.js";
+import { bitString, context, element, oid, sequence, set, unsigned } from "../../../api/kinds/certificates/write.js";
+import type { TlsIdentity } from "../../kernel/secure.js";
+
+const ECDSA_WITH_SHA256 = sequence([oid("1.2.840.10045.4.3.2")]);
+const ORGANIZATION = "2.5.4.10";
+const ALTERNATIVE_NAMES = "2.5.29.17";
+const [DNS_NAME, ADDRESS] = [2, 7];
+
+const text = (tag: number, value: string): Buffer => element(tag, [Buffer.from(value)]);
+
+export function selfSigned(): TlsIdentity {
+  const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  const name = sequence([set([sequence([oid(ORGANIZATION), text(12, "Acme Co")])])]);
+  const names = sequence([...["localhost", "example.com"].map((name) => context(DNS_NAME, Buffer.from(name))), context(ADDRESS, Buffer.from([127, 0, 0, 1]))]);
+  const tbs = sequence([
+    context(0, unsigned(Buffer.from([2])), true),
+    unsigned(Buffer.from([1])),
+    ECDSA_WITH_SHA256,
+    name,
+    sequence([text(TAG.utcTime, "700101000000Z"), text(TAG.generalizedTime, "20840129160000Z")]),
+    name,
+    publicKey.export({ format: "der", type: "spki" }),
+    context(3, sequence([sequence([oid(ALTERNATIVE_NAMES), element(TAG.octetString, [names])])]), true),
+  ]);
+  const der = sequence([tbs, ECDSA_WITH_SHA256, bitString(sign("sha256", tbs, privateKey))]);
+  const lines = der.toString("base64").match(/.{1,64}/g) ?? [];
+  return {
+    cert: `-----BEGIN CERTIFICATE-----\n${lines.join("\n")}\n-----END CERTIFICATE-----\n`,
+    key: privateKey.export({ type: "pkcs8", format: "pem" }),
+  };
+}

@@ -1,0 +1,129 @@
+/** Small servers of agnhost. Source: the folders of test/images/agnhost with their names. */
+import { formatDuration } from "../../../api/kinds/time.js";
+import type { TlsIdentity } from "../../kernel/secure.js";
+import type { Process } from "../../program.js";
+import { readFlags } from "../go/flags.js";
+import { jsonOf } from "../go/format.js";
+import { log } from "../go/log.js";
+import { failed, notFound, redirected, createTextResponse } from "../go/web.js";
+import { stop } from "../signals.js";
+import type { WebHandler, WebResponse } from "../web/http.js";
+import { typeOf } from "../web/types.js";
+import { selfSigned } from "./self-signed.js";
+import { serve } from "./serving.js";
+
+export type AgnhostCommand = (process: Process, words: readonly string[]) => number | Promise<number>;
+
+/** The milliseconds after which `liveness` becomes unhealthy. */
+const HEALTHY = 10_000;
+
+export const liveness: AgnhostCommand = (process) => {
+  const since = process.now();
+  return serve(process, [
+    [
+      8080,
+      ({ path, query }) => {
+        const age = process.now() - since;
+        if (path === "/started") return createTextResponse(formatDuration(age));
+        if (path === "/healthz") return age > HEALTHY ? createTextResponse(`error: ${age / 1000}`, 500) : createTextResponse("ok");
+        return path === "/redirect" ? redirected(query.get("loc") ?? "", 302) : notFound();
+      },
+    ],
+  ]);
+};
+
+export const fakeGitServer: AgnhostCommand = (process) => serve(process, [[8000, () => createTextResponse("I am a fake git server")]]);
+
+/** http.FileServer */
+function fileReply({ files }: Process, path: string): WebResponse {
+  const kind = files.kind(path);
+  if (kind === undefined) return notFound();
+  if (!files.may(path, "read")) return failed("403 Forbidden", 403);
+  if (path.endsWith("/index.html")) return { status: 301, headers: { Location: "./" } };
+  if (kind === "file") return { headers: { "Content-Type": typeOf(path) ?? "text/plain; charset=utf-8", "Accept-Ranges": "bytes" }, body: files.read(path) };
+  if (!path.endsWith("/")) return { status: 301, headers: { Location: `${path.slice(path.lastIndexOf("/") + 1)}/` } };
+  if (files.kind(`${path}index.html`) === "file") return { headers: { "Content-Type": "text/html; charset=utf-8" }, body: files.read(`${path}index.html`) };
+  const names = files.names(path).map((name) => (files.lstat(path + name).kind === "directory" ? `${name}/` : name));
+  const links = names.map((name) => `<a href="${encodeURI(name)}">${name.replace(/&/g, "&amp;").replace(/</g, "&lt;")}</a>\n`).join("");
+  return createTextResponse(`<!doctype html>\n<meta name="viewport" content="width=device-width">\n<pre>\n${links}</pre>\n`);
+}
+
+const OPEN = {
+  "Cache-Control": "private",
+  "Access-Control-Allow-Origin": "*",
+  "Access-Control-Allow-Credentials": "true",
+  "Access-Control-Allow-Methods": "GET, POST, OPTIONS",
+  "Access-Control-Allow-Headers": "DNT,X-Mx-ReqToken,Keep-Alive,User-Agent,X-Requested-With,Cache-Control,Content-Type",
+};
+
+export const testWebserver: AgnhostCommand = (process, words) => {
+  const { flags } = readFlags(words, { port: 80 });
+  const answer: WebHandler = ({ path }, child) => {
+    const reply = fileReply(child, path);
+    return { ...reply, headers: { ...OPEN, ...reply.headers } };
+  };
+  return serve(process, [[flags.port, answer]]);
+};
+
+export const serveHostname: AgnhostCommand = async (process, words) => {
+  const { flags } = readFlags(words, { tcp: false, udp: false, http: true, close: false, port: 9376 });
+  if (flags.http && (flags.tcp || flags.udp)) {
+    await log(process, "Can't server TCP/UDP mode and HTTP mode at the same time", "F");
+    return 1;
+  }
+  const { hostname, network } = process.machine;
+  const end = async (): Promise<number> => {
+    const signal = await stop(process)();
+    await log(process, `Shutting down after receiving signal: ${signal === "TERM" ? "terminated" : "interrupt"}.\n`);
+    await log(process, "Awaiting pod deletion.\n");
+    await process.sleep(60_000);
+    return 0;
+  };
+  const answer: WebHandler = async ({ from }, child) => {
+    await log(child, `HTTP request from ${from}`);
+    return createTextResponse(hostname, 200, flags.close ? { Connection: "close" } : {});
+  };
+  const close = flags.tcp ? network.listen(flags.port, (connection) => connection.end(hostname)) : undefined;
+  const udp = flags.udp
+    ? network.bind(flags.port, (_, { address, port }) => {
+        log(process, `UDP request from ${address}:${port}`).catch(() => {});
+        void udp?.send(Buffer.from(hostname), address, port);
+      })
+    : undefined;
+  try {
+    await log(process, `Serving on port ${flags.port}.\n`);
+    return await serve(process, flags.http ? [[flags.port, answer]] : [], end);
+  } finally {
+    close?.();
+    udp?.close();
+  }
+};
+
+/** `SERVE_PORT_8080=text`, `SERVE_TLS_PORT_8443=text` */
+const PORT = /^SERVE_(?:TCP_|(TLS_))?PORT_(\d+)$/;
+
+const UDP_PORT = /^SERVE_UDP_PORT_(\d+)$/;
+
+export const porter: AgnhostCommand = async (process, words) => {
+  const { flags } = readFlags(words, { "json-response": false });
+  const { env, files } = process;
+  const [cert, key] = [env.get("CERT_FILE"), env.get("KEY_FILE")];
+  let identity: TlsIdentity | undefined;
+  const known = (): TlsIdentity => (identity ??= cert && key ? { cert: files.read(cert), key: files.read(key) } : selfSigned());
+  const sites = [...env].flatMap(([name, value]): (readonly [number, WebHandler, TlsIdentity?])[] => {
+    const [, isSecure, port] = PORT.exec(name) ?? [];
+    const answer: WebHandler = ({ method }) =>
+      flags["json-response"]
+        ? createTextResponse(jsonOf({ Method: method, Body: value }), 200, { "Content-Type": "application/json" })
+        : createTextResponse(value);
+    return port === undefined ? [] : [[Number(port), answer, isSecure ? known() : undefined]];
+  });
+  for (const [name, value] of env) {
+    const [, port] = UDP_PORT.exec(name) ?? [];
+    if (port === undefined) continue;
+    // the ports close with the container, as this is its main program
+    const own = process.machine.network.bind(Number(port), (_, from) => void own.send(Buffer.from(value), from.address, from.port));
+    await log(process, `Started UDP server on port ${port}`);
+  }
+  return serve(process, sites);
+};

@@ -1,0 +1,77 @@
+/** The admission webhook of Kubernetes' own tests. Source: test/images/agnhost/webhook/main.go. */
+import { goJson } from "../../../../api/machinery/go-json.js";
+import type { Process } from "../../../program.js";
+import { readFlags } from "../../go/flags.js";
+import { log } from "../../go/log.js";
+import { failed, notFound, createTextResponse } from "../../go/web.js";
+import { type WebHandler, CUT, type WebResponse } from "../../web/http.js";
+import { FATAL, identityOf, LOG_FLAGS, TLS_FLAGS } from "../identity.js";
+import { readReview } from "../reviews.js";
+import type { AgnhostCommand } from "../servers.js";
+import { serve } from "../serving.js";
+import * as verdicts from "./verdicts.js";
+
+const DELAY_MS = 5000;
+const REVIEWS = ["admission.k8s.io/v1", "admission.k8s.io/v1beta1"];
+
+type AgnhostHandler = (
+  request: verdicts.AdmissionRequest,
+  process: Process,
+) => ReturnType<typeof verdicts.pods> | undefined | Promise<verdicts.AgnhostVerdict | undefined>;
+
+const judges = (sidecarImage: string): Readonly<Record<string, AgnhostHandler>> => ({
+  async "/always-allow-delay-5s"(request, process) {
+    await process.sleep(DELAY_MS);
+    return verdicts.alwaysAllow(request);
+  },
+  "/always-deny": verdicts.alwaysDeny,
+  "/add-label": verdicts.addLabel,
+  "/pods": verdicts.pods,
+  "/pods/attach": verdicts.attachments,
+  "/mutating-pods": verdicts.mutatePods,
+  "/mutating-pods-sidecar": verdicts.addSidecar(sidecarImage),
+  "/configmaps": verdicts.configMaps,
+  "/mutating-configmaps": verdicts.mutateConfigMaps,
+  "/custom-resource": verdicts.customResources,
+  "/mutating-custom-resource": verdicts.mutateCustomResources,
+  "/crd": verdicts.definitions,
+});
+
+interface AdmissionReview {
+  readonly kind?: string;
+  readonly apiVersion?: string;
+  readonly request?: verdicts.AdmissionRequest;
+}
+
+async function reply(process: Process, judge: AgnhostHandler, body: Buffer): Promise<WebResponse> {
+  const review = readReview<AdmissionReview>(body.toString(), "AdmissionReview", REVIEWS, (why) => `Request could not be decoded: ${why}`);
+  if (typeof review === "string") {
+    await log(process, review, "E", "main.go:114");
+    return failed(review, 400);
+  }
+  const { kind, apiVersion, request } = review;
+  const verdict = request && (await judge(request, process));
+  if (verdict === "forever") return process.until(new Promise<never>(() => {}));
+  // upstream's handler panics, which closes the connection
+  if (!verdict) return CUT;
+  return createTextResponse(goJson({ kind, apiVersion, response: { uid: request.uid, ...verdict } }), 200, { "Content-Type": "application/json" });
+}
+
+export const webhook: AgnhostCommand = async (process, words) => {
+  const { flags } = readFlags(words, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443, "sidecar-image": "" }, { v: "v" });
+  const identity = await identityOf(process, flags, "config.go:34");
+  if (!identity) return FATAL;
+  const judged = judges(flags["sidecar-image"]);
+  const answer: WebHandler = async ({ path, headers, body }, child) => {
+    if (path === "/readyz") return createTextResponse("ok");
+    if (!Object.hasOwn(judged, path)) return notFound();
+    const type = headers["content-type"] ?? "";
+    if (type !== "application/json") {
+      await log(child, `contentType=${type}, expect application/json`, "E", "main.go:104");
+      return createTextResponse("");
+    }
+    if (flags.v >= 2) await log(child, `handling request: ${body.toString()}`, "I", "main.go:108");
+    return reply(child, judged[path] as AgnhostHandler, body);
+  };
+  return serve(process, [[flags.port, answer, identity]]);
+};

@@ -1,0 +1,139 @@
+/** The decisions of agnhost's webhook. Source: the files of test/images/agnhost/webhook. */
+import type { KubeObject } from "../../../../api/kinds/object.js";
+
+export interface GroupVersionResource {
+  readonly group: string;
+  readonly version: string;
+  readonly resource: string;
+}
+
+export interface AdmissionRequest {
+  readonly uid: string;
+  readonly resource: GroupVersionResource;
+  readonly subResource?: string;
+  readonly name?: string;
+  readonly operation: string;
+  readonly object?: KubeObject | null;
+  readonly oldObject?: KubeObject | null;
+}
+
+/** Fields in Go's order. */
+export interface AgnhostVerdict {
+  readonly allowed: boolean;
+  readonly status?: { readonly metadata: object; readonly status?: string; readonly message?: string; readonly reason?: string; readonly code?: number };
+  /** Base64. */
+  readonly patch?: string;
+  readonly patchType?: "JSONPatch";
+}
+
+/** Undefined: upstream does not expect this request, and does not answer. */
+type AgnhostRule = (request: AdmissionRequest) => AgnhostVerdict | undefined;
+
+const because = (allowed: boolean, message: string): AgnhostVerdict => ({ allowed, status: { metadata: {}, message } });
+/** An error of the webhook itself. */
+const failed = (message: string): AgnhostVerdict => because(false, message);
+const patched = (text: string | undefined): AgnhostVerdict =>
+  text === undefined ? { allowed: true } : { allowed: true, patch: Buffer.from(text).toString("base64"), patchType: "JSONPatch" };
+
+/** The patch in upstream's own white space. */
+const step = (path: string, value: string, op = "add"): string => `[\n         { "op": "${op}", "path": "${path}", "value": ${value} }\n     ]`;
+const FIRST_LABEL = '[\n         { "op": "add", "path": "/metadata/labels", "value": {"added-label": "yes"}}\n     ]';
+const INIT_CONTAINER =
+  '[\n\t\t {"op":"add","path":"/spec/initContainers","value":[{"image":"webhook-added-image","name":"webhook-added-init-container","resources":{}}]}\n\t]';
+const sidecar = (image: string): string =>
+  `[\n\t\t{"op":"add", "path":"/spec/containers/-","value":{"image":"${image}","name":"webhook-added-sidecar","resources":{}}}\n\t]`;
+
+const isOf = ({ resource: { group, version, resource } }: AdmissionRequest, wanted: string): boolean => group === "" && version === "v1" && resource === wanted;
+/** `%v` */
+const formatResource = ({ group, version, resource }: GroupVersionResource): string => `{${group} ${version} ${resource}}`;
+const PODS = "{ v1 pods}";
+const NOTHING = "unexpected end of JSON input";
+
+export const alwaysAllow: AgnhostRule = () => because(true, "this webhook allows all requests");
+export const alwaysDeny: AgnhostRule = () => because(false, "this webhook denies all requests");
+
+export const addLabel: AgnhostRule = ({ object }) => {
+  if (!object) return failed(NOTHING);
+  const labels = object.metadata?.labels ?? {};
+  const label = labels["added-label"];
+  if (Object.keys(labels).length === 0) return patched(FIRST_LABEL);
+  if (label === undefined) return patched(step("/metadata/labels/added-label", '"yes"'));
+  return patched(label === "yes" ? undefined : step("/metadata/labels/added-label", '"yes"', "replace"));
+};
+
+/** Judges by the data that tests put into an object. `noun`: the object's name in the message, with the reason. */
+const byData =
+  (noun: string, unwanted: string): AgnhostRule =>
+  ({ operation, object, oldObject }) => {
+    const data = (operation === "DELETE" ? oldObject : object)?.data ?? {};
+    const found = data["webhook-e2e-test"];
+    const refused = (reason: string): AgnhostVerdict => ({ allowed: false, status: { metadata: {}, reason } });
+    if (found === "webhook-disallow" && (operation === "CREATE" || operation === "UPDATE")) return refused(`the ${noun} contains unwanted ${unwanted}`);
+    if (found === "webhook-nondeletable" && operation === "DELETE") return refused(`the ${noun} cannot be deleted because it contains unwanted key and value`);
+    return { allowed: true };
+  };
+
+/** The second of two stages needs the result of the first, which may come from another webhook. */
+const stages: AgnhostRule = ({ object }) => {
+  const data = object?.data ?? {};
+  if (data["mutation-stage-1"] === "yes") return patched(step("/data/mutation-stage-2", '"yes"'));
+  return patched(data["mutation-start"] === "yes" ? step("/data/mutation-stage-1", '"yes"') : undefined);
+};
+
+const ofConfigMaps =
+  (judge: AgnhostRule): AgnhostRule =>
+  (request) =>
+    isOf(request, "configmaps") ? judge(request) : undefined;
+
+export const configMaps = ofConfigMaps(byData("configmap", "key and value"));
+export const mutateConfigMaps = ofConfigMaps(stages);
+export const customResources = byData("custom resource", "data");
+export const mutateCustomResources: AgnhostRule = (request) => (request.object ? stages(request) : failed(NOTHING));
+
+const DEFINITIONS = ["v1beta1", "v1"].map((version) => `{apiextensions.k8s.io ${version} customresourcedefinitions}`);
+
+export const definitions: AgnhostRule = ({ resource, object }) => {
+  const given = formatResource(resource);
+  if (!DEFINITIONS.includes(given)) return failed(`expect resource to be one of [${DEFINITIONS.join(", ")}] but got ${given}`);
+  return object?.metadata?.labels?.["webhook-e2e-test"] === "webhook-disallow" ? because(false, "the crd contains unwanted label") : { allowed: true };
+};
+
+const containersOf = (object: KubeObject | null | undefined, list = "containers"): readonly { readonly name: string }[] => object?.spec?.[list] ?? [];
+const has = (object: KubeObject | null | undefined, list: string, name: string): boolean => containersOf(object, list).some((one) => one.name === name);
+
+/** `forever`: there is never an answer. */
+export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
+  if (!isOf(request, "pods")) return failed(`expect resource to be ${PODS}`);
+  const label = request.object?.metadata?.labels?.["webhook-e2e-test"];
+  if (label === "wait-forever") return "forever";
+  const faults = [
+    ...(label === "webhook-disallow" ? ["the pod contains unwanted label;"] : []),
+    ...containersOf(request.object).flatMap(({ name }) => (name.includes("webhook-disallow") ? ["the pod contains unwanted container name;"] : [])),
+  ];
+  return faults.length > 0 ? because(false, faults.join(" ")) : { allowed: true };
+};
+
+export const mutatePods: AgnhostRule = (request) => {
+  if (!isOf(request, "pods")) return undefined;
+  const { object } = request;
+  const isWanted = object?.metadata?.name === "webhook-to-be-mutated" && !has(object, "initContainers", "webhook-added-init-container");
+  return patched(isWanted ? INIT_CONTAINER : undefined);
+};
+
+export const addSidecar =
+  (image: string): AgnhostRule =>
+  (request) => {
+    if (image === "")
+      return { allowed: false, status: { metadata: {}, status: "Failure", message: "No image specified by the sidecar-image parameter", code: 500 } };
+    if (!isOf(request, "pods")) return undefined;
+    return patched(has(request.object, "containers", "webhook-added-sidecar") ? undefined : sidecar(image));
+  };
+
+export const attachments: AgnhostRule = (request) => {
+  const { name, resource, subResource = "", object } = request;
+  if (name !== "to-be-attached-pod") return { allowed: true };
+  if (!isOf(request, "pods")) return failed(`expect resource to be ${PODS}, got ${formatResource(resource)}`);
+  if (subResource !== "attach") return failed(`expect subresource to be attach, got ${subResource}`);
+  const { stdin, container } = (object ?? {}) as { stdin?: boolean; container?: string };
+  return stdin && container === "container1" ? because(false, "attaching to pod 'to-be-attached-pod' is not allowed") : { allowed: true };
+};

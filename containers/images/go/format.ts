@@ -1,0 +1,29 @@
+/** Values as Go's standard library prints them. */
+import { parseDuration } from "../../../api/kinds/time.js";
+import type { Stat } from "../../files/files.js";
+import { modeText } from "../../shell/modes.js";
+
+/** fs.FileMode.Perm().String() */
+export const permOf = ({ mode }: Stat): string => modeText({ kind: "file", mode: mode & 0o777 });
+
+/** fs.FileMode.String() */
+export function modeOf(stat: Stat): string {
+  const { kind, mode } = stat;
+  const special = `${kind === "directory" ? "d" : kind === "link" ? "L" : ""}${mode & 0o4000 ? "u" : ""}${mode & 0o2000 ? "g" : ""}${mode & 0o1000 ? "t" : ""}`;
+  return (special || "-") + permOf(stat).slice(1);
+}
+
+/** time.ParseDuration, in milliseconds; undefined where it fails. */
+export function readDuration(text: string): number | undefined {
+  try {
+    return parseDuration(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/** json.Marshal, which sorts the keys of maps and escapes HTML characters. */
+export const jsonOf = (value: unknown): string =>
+  JSON.stringify(value, (_, part: unknown) =>
+    typeof part === "object" && part !== null && !Array.isArray(part) ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part,
+  ).replace(/[<>&\u2028\u2029]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`);

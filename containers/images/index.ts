@@ -1,0 +1,65 @@
+/** Finds mockube's description of an image. */
+import type { FolderEntry } from "../files/layer.js";
+import { AGNHOST } from "./agnhost.js";
+import { ALPINE } from "./alpine.js";
+import { BARE, DISTROLESS } from "./bare.js";
+import { BUSYBOX } from "./busybox.js";
+import { DEBIAN, debianSystem } from "./debian.js";
+import { DEMOS } from "./demos.js";
+import { HELLO_WORLD } from "./hello-world.js";
+import { HTTPD } from "./httpd.js";
+import { endsOf, type Image, type ImageCatalogue } from "./image.js";
+import { LANGUAGE } from "./languages.js";
+import { MONGO } from "./mongo.js";
+import { MYSQL } from "./mysql.js";
+import { NGINX } from "./nginx.js";
+import { ALL_PACKAGES } from "./packages.js";
+import { PAUSE } from "./pause.js";
+import { POSTGRES } from "./postgres.js";
+import { withPresent } from "./present.js";
+import { REDIS } from "./redis.js";
+import { SAMPLE_API_SERVER } from "./sample-apiserver/index.js";
+import { simulatedImage } from "./simulated.js";
+import { installed, layers } from "./system.js";
+import { TOOLS } from "./tools.js";
+import { UBUNTU } from "./ubuntu.js";
+import { XTRABACKUP } from "./xtrabackup.js";
+
+const ALL: ImageCatalogue = {
+  ...{ ...ALPINE, ...BUSYBOX, ...DEBIAN, ...UBUNTU },
+  ...{ ...HTTPD, ...NGINX },
+  ...{ ...MONGO, ...MYSQL, ...POSTGRES, ...REDIS },
+  ...{ ...AGNHOST, ...BARE, ...DEMOS, ...HELLO_WORLD, ...LANGUAGE, ...PAUSE, ...SAMPLE_API_SERVER, ...TOOLS, ...XTRABACKUP },
+};
+
+let system: FolderEntry | undefined;
+
+/** An image without a description. Its program has the image's name. */
+function other(name: string): Image {
+  const [program = ""] = /[^/:@]+(?=(?::[^/]*)?$)/.exec(name.replace(/@.*/, "")) ?? [];
+  system ??= debianSystem("", {}, ALL_PACKAGES);
+  return { entrypoint: [program], layer: layers(system, installed({ [program]: simulatedImage })), strangers: new Set([program]), isOpen: true };
+}
+
+/** Finds an image by its full name, `docker.io/library/nginx:1.27`, or by the end of it. Undefined: mockube has no description. */
+function lookUp(full: string): Image | undefined {
+  const [, path = "", tag = "latest"] = /^(.*?)(?::(\w[\w.-]*))?(?:@.*)?$/.exec(full) ?? [];
+  const name = endsOf(path).find((end) => Object.hasOwn(ALL, end));
+  if (name !== undefined) return withPresent(ALL[name](tag), name);
+  return path.includes("/distroless/") ? DISTROLESS : undefined;
+}
+
+/** More images than a cluster uses at a time. */
+const MOST = 500;
+const known = new Map<string, Image>();
+
+/** Remembers its results: all containers of an image, in any cluster, share its files, which are never written to. */
+export function imageOf(name: string): Image {
+  let image = known.get(name);
+  if (!image) {
+    if (known.size === MOST) known.clear();
+    image = lookUp(name) ?? other(name);
+    known.set(name, image);
+  }
+  return image;
+}

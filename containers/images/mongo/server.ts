@@ -1,0 +1,215 @@
+/** One MongoDB server: its data, and its place in a replica set. */
+import { randomBytes } from "node:crypto";
+import { SystemError } from "../../errors.js";
+import type { Process } from "../../program.js";
+import { NextDecision } from "../decision.js";
+import { PeerLinks, type PeerTalk, type SendValue } from "../peers.js";
+import { replaceFile } from "../write.js";
+import type { MongoRequest } from "./client.js";
+import { type MongoCall, READS, WRITES } from "./commands.js";
+import { type MongoSetConfig, splitHost } from "./config.js";
+import { MongoError } from "./errors.js";
+import { type MongoMemberNews, ReplicaSetView } from "./replicaset.js";
+import { SET_COMMANDS } from "./set-commands.js";
+import { type MongoChange, MongoStore } from "./store.js";
+import { isDocument, type MongoDocument } from "./values.js";
+
+/** What members send each other: their news, or the primary's changes. */
+interface MemberMessage {
+  readonly host: string;
+  readonly to: string;
+  readonly news?: MongoMemberNews;
+  /** The id of the sender's last change. */
+  readonly last?: string;
+  readonly from?: number;
+  readonly changes?: readonly MongoChange[];
+}
+
+interface StoredSet {
+  readonly config: MongoSetConfig;
+  readonly host: string;
+  readonly term: number;
+  readonly vote?: MongoMemberNews["vote"];
+}
+
+export interface MongoSettings {
+  readonly version: string;
+  readonly port: number;
+  readonly folder: string;
+  /** The name of the replica set. */
+  readonly set?: string | undefined;
+  log(text: string): void;
+}
+
+const isMessage = (value: unknown): value is MemberMessage => isDocument(value) && typeof value.host === "string" && typeof value.to === "string";
+
+export class MongoServer implements PeerTalk {
+  /** Tells servers apart that have several names. */
+  readonly id = randomBytes(12).toString("hex");
+  readonly startedAt: number;
+  writtenAt: number;
+  readonly store: MongoStore;
+  readonly view: ReplicaSetView;
+  readonly links: PeerLinks;
+  private told = "";
+  private saved = "";
+  private readonly next: NextDecision;
+  private isOver = false;
+  private left: () => void = () => {};
+
+  constructor(
+    readonly process: Process,
+    private readonly settings: MongoSettings,
+  ) {
+    this.startedAt = process.now();
+    this.writtenAt = this.startedAt;
+    this.store = new MongoStore(process.files, `${settings.folder}/changes.json`);
+    this.view = new ReplicaSetView((text) => settings.log(text));
+    this.links = new PeerLinks(process, this);
+    this.next = new NextDecision(process, () => this.settle());
+    if (this.set === undefined || process.files.kind(this.file) !== "file") return;
+    const { config, host, term, vote } = JSON.parse(Buffer.from(process.files.read(this.file)).toString()) as StoredSet;
+    this.view.adopt(config, host);
+    this.view.term = term;
+    this.view.vote = vote;
+  }
+
+  get set(): string | undefined {
+    return this.settings.set;
+  }
+  get port(): number {
+    return this.settings.port;
+  }
+  get version(): string {
+    return this.settings.version;
+  }
+  get folder(): string {
+    return this.settings.folder;
+  }
+  private get file(): string {
+    return `${this.settings.folder}/replset.json`;
+  }
+
+  /** A new configuration, in which this server has the name `host`. */
+  configure(config: MongoSetConfig, host: string): void {
+    this.view.adopt(config, host);
+    this.settle();
+  }
+
+  /** Error: MongoError when this server is not the primary. */
+  write(changes: readonly Omit<MongoChange, "id">[]): void {
+    if (changes.length === 0) return;
+    const from = this.store.length;
+    const all = changes.map((change) => ({ id: randomBytes(6).toString("hex"), ...change }));
+    this.store.add(all);
+    this.writtenAt = this.process.now();
+    for (const to of this.view.linked.keys()) this.links.send(to, { host: this.view.host, to, from, changes: all } satisfies MemberMessage);
+  }
+
+  /** A client's command. */
+  serve(message: unknown, send: SendValue): boolean {
+    const { db, command } = (message ?? {}) as Partial<MongoRequest>;
+    if (typeof db !== "string" || !isDocument(command)) return false;
+    const refuse = (error: unknown): MongoDocument => {
+      if (error instanceof SystemError) return { ok: 0, errmsg: error.message, code: 8, codeName: "UnknownError" };
+      if (!(error instanceof MongoError)) throw error;
+      return { ok: 0, errmsg: error.message, code: error.code, codeName: error.codeName };
+    };
+    try {
+      const reply = this.run(db, command);
+      if (reply instanceof Promise) void reply.catch(refuse).then(send);
+      else send(reply);
+    } catch (error) {
+      send(refuse(error));
+    }
+    return true;
+  }
+
+  private run(db: string, command: MongoDocument): MongoDocument | Promise<MongoDocument> {
+    const [[name, target] = [""]] = Object.entries(command);
+    const call: MongoCall = { server: this, db, target, command };
+    if (Object.hasOwn(SET_COMMANDS, name)) return SET_COMMANDS[name](call);
+    if (Object.hasOwn(READS, name)) {
+      if (this.set !== undefined && !this.view.config) throw new MongoError("NotPrimaryOrSecondary", "node is not in primary or recovering state");
+      return READS[name](call);
+    }
+    if (!Object.hasOwn(WRITES, name)) throw new MongoError("CommandNotFound", `mockube does not simulate the command '${name}'`);
+    if (this.set !== undefined && this.view.role !== "PRIMARY") throw new MongoError("NotWritablePrimary", "not primary");
+    return WRITES[name](call);
+  }
+
+  tell(to = ""): MemberMessage {
+    const { view, store } = this;
+    const news = view.tell(store.length);
+    return { host: view.host, to, last: store.last, ...(news ? { news } : {}) };
+  }
+
+  hear(message: unknown): string | undefined {
+    const { view, store, links } = this;
+    if (!isMessage(message)) return undefined;
+    const { host, to, news, last = "", from, changes } = message;
+    if (changes) {
+      if (host !== view.primary) return host;
+      if (store.follow(from ?? 0, changes)) this.writtenAt = this.process.now();
+      else links.send(host, this.tell(host));
+      return host;
+    }
+    if (!news || news.config._id !== this.set || (view.config && view.host !== to && view.me)) return undefined;
+    view.hear(news, to, this.process.now());
+    if (news.position === store.length && last === store.last) return host;
+    if (view.role === "PRIMARY" && news.role !== "ARBITER")
+      links.send(host, { host: view.host, to: host, ...store.since(news.position, last) } satisfies MemberMessage);
+    // the primary answers with what is missing
+    if (view.role === "SECONDARY" && news.role === "PRIMARY") links.send(host, this.tell(host));
+    return host;
+  }
+
+  lose(host: string): void {
+    this.view.lose(host, this.process.now());
+  }
+
+  /** The view may have changed: acts on it. */
+  settle(): void {
+    const { view, links, process, store } = this;
+    if (this.isOver || !view.config) return;
+    view.judge(process.now(), store.length);
+    for (const { host } of view.members) if (view.me && host !== view.host && !view.linked.has(host)) links.call(...splitHost(host), host);
+    const news = JSON.stringify({ ...view.tell(0) });
+    if (news !== this.told) {
+      this.told = news;
+      links.tellAll();
+    }
+    this.save();
+    if (view.role !== "PRIMARY" && (view.primary || view.linked.size === 0)) this.left();
+    this.next.plan(view.next(process.now()));
+  }
+
+  private save(): void {
+    const { config, host, term, vote } = this.view;
+    const text = JSON.stringify({ config, host, term, vote });
+    if (text === this.saved) return;
+    this.saved = text;
+    replaceFile(this.process, this.file, text);
+  }
+
+  /** Before it ends, a primary waits until another member has taken over. `ms`: not longer than this. */
+  async leave(ms: number): Promise<void> {
+    const { view, process } = this;
+    if (view.role === "PRIMARY" && view.linked.size > 0) {
+      view.stepDown(process.now(), ms / 1000);
+      const left = new Promise<void>((resolve) => {
+        this.left = resolve;
+        process.after(ms, resolve);
+      });
+      this.settle();
+      await process.until(left);
+    }
+    this.close();
+  }
+
+  close(): void {
+    this.isOver = true;
+    this.links.close();
+    this.store.close();
+  }
+}

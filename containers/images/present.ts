@@ -1,0 +1,94 @@
+/** Which programs images have that mockube does not. With this, a mistyped command is known to be one. */
+import type { FolderEntry } from "../files/layer.js";
+import type { Image } from "./image.js";
+import { programsIn } from "./classify.js";
+
+/** Sources: the required packages of Debian 12, and the settings of busybox in Alpine. Shells are there as well, because a script may need more. */
+const DEBIAN = `\
+sh bash dash \
+add-shell addgroup addpart adduser agetty apt apt-cache apt-cdrom apt-config apt-get apt-key apt-mark badblocks base32 basenc blkdiscard blkid blkzone \
+blockdev captoinfo chage chattr chcon chcpu chfn chgpasswd chmem choom chpasswd chrt chsh clear_console cpgr cppw csplit ctrlaltdel deb-systemd-helper \
+deb-systemd-invoke debconf debconf-communicate debconf-copydb debconf-escape debconf-set-selections debconf-show debugfs delgroup delpart deluser diff3 dir \
+dmesg dnsdomainname domainname dpkg dpkg-deb dpkg-divert dpkg-maintscript-helper dpkg-preconfigure dpkg-query dpkg-realpath dpkg-reconfigure \
+dpkg-split dpkg-statoverride dpkg-trigger dumpe2fs e2freefrag e2fsck e2image e2label e2mmpstatus e2scrub e2scrub_all e2undo e4crypt e4defrag expiry \
+faillock faillog filefrag fincore findfs findmnt flock fsck fsck.cramfs fsck.ext2 fsck.ext3 fsck.ext4 fsck.minix fsfreeze fstab-decode fstrim getconf getty \
+gpasswd gpgv groupadd groupdel groupmems groupmod grpck grpconv grpunconv gzexe hardlink hostid hwclock iconv iconvconfig infocmp infotocap invoke-rc.d \
+ionice ipcmk ipcrm ipcs ischroot isosize killall5 last lastb lastlog ld.so ldattach ldconfig ldd linux32 linux64 locale localedef login logname logsave \
+losetup lsattr lsblk lscpu lsfd lsipc lsirq lslocks lslogins lsmem lsns mawk mcookie mesg mke2fs mkfs mkfs.bfs mkfs.cramfs mkfs.ext2 mkfs.ext3 mkfs.ext4 \
+mkfs.minix mkhomedir_helper mklost+found mknod mkswap namei newgrp newusers nisdomainname nologin nsenter numfmt pam-auth-update pam_getenv \
+pam_namespace_helper pam_timestamp_check partx passwd pathchk perl pinky pivot_root pldd pr prlimit ptx pwck pwconv pwhistory_helper pwunconv rbash \
+readprofile remove-shell renice resize2fs resizepart rmt-tar rtcwake run-parts runcon runuser savelog script scriptlive scriptreplay sdiff service setarch \
+setpriv setterm sg shadowconfig shred start-stop-daemon stdbuf sulogin sum swaplabel swapoff swapon switch_root tabs taskset tempfile tic toe tput tset \
+tsort tune2fs tzselect uclampset uncompress unix_chkpwd unix_update unshare update-alternatives update-passwd update-rc.d update-shells useradd userdel \
+usermod users utmpdump vdir vigr vipw wall wdctl whereis who wipefs ypdomainname zcmp zdiff zdump zegrep zfgrep zforce zgrep zic zless zmore znew zramctl`;
+const ALPINE = `\
+sh ash \
+addgroup adduser apk ascii bbconfig c_rehash crond crontab delgroup deluser dmesg flock getconf getfattr iconv ldconfig ldd nsenter openssl rfkill \
+rmmod run-parts scanelf uncompress unlzop update-ca-certificates`;
+
+const NGINX = "envsubst gettext gettext.sh ngettext nginx-debug njs openssl c_rehash update-ca-certificates";
+const MYSQL = `\
+dnf gosu ibd2sdi innochecksum microdnf my_print_defaults myisam_ftdump myisamchk myisamlog myisampack mysql_config mysql_config_editor mysql_install_db \
+mysql_migrate_keyring mysql_secure_installation mysql_ssl_rsa_setup mysql_tzinfo_to_sql mysql_upgrade mysqlbinlog mysqlcheck mysqld_multi mysqld_safe \
+mysqldump mysqldumpslow mysqlimport mysqlpump mysqlsh mysqlshow mysqlslap openssl perror replace resolveip rpm xz yum zstd`;
+
+/** What servers' images have besides their system, by their names in the catalogue. No other image lists its programs. */
+const OWN: Readonly<Record<string, string>> = {
+  "e2e-test-images/nginx": NGINX,
+  "library/alpine": "",
+  "library/debian": "",
+  "library/httpd":
+    "ab apachectl apxs checkgid dbmmanage envvars envvars-std fcgistarter htcacheclean htdbm htdigest htpasswd httxt2dbm logresolve openssl rotatelogs suexec",
+  "library/mariadb": `${MYSQL} galera_new_cluster galera_recovery mariabackup mariadb-backup mariadb-binlog mariadb-check mariadb-dump mariadb-dumpslow \
+mariadb-import mariadb-install-db mariadb-secure-installation mariadb-show mariadb-slap mariadb-tzinfo-to-sql mariadb-upgrade mariadbd-multi mariadbd-safe \
+mbstream pwgen socat wsrep_sst_mariabackup wsrep_sst_rsync`,
+  "library/mongo": "bsondump gosu jq mongodump mongoexport mongofiles mongoimport mongorestore mongos mongostat mongotop numactl openssl",
+  "library/mysql": MYSQL,
+  "library/nginx": NGINX,
+  "library/postgres": `\
+clusterdb createdb createuser docker-enforce-initdb.sh docker-ensure-initdb.sh dropdb dropuser ecpg gosu initdb oid2name openssl pg_amcheck pg_archivecleanup \
+pg_basebackup pg_checksums pg_combinebackup pg_config pg_controldata pg_createcluster pg_createsubscriber pg_ctl pg_ctlcluster pg_dropcluster pg_dump \
+pg_dumpall pg_lsclusters pg_receivewal pg_receivexlog pg_recvlogical pg_resetwal pg_resetxlog pg_restore pg_rewind pg_test_fsync pg_test_timing pg_upgrade \
+pg_verifybackup pg_waldump pg_walsummary pg_xlogdump pgbench postmaster reindexdb su-exec vacuumdb vacuumlo xz zstd`,
+  "library/redis": "gosu redis-benchmark redis-check-aof redis-check-rdb redis-sentinel su-exec",
+  "library/ubuntu": "",
+  "nginx-slim": NGINX,
+  "nginxinc/nginx-unprivileged": NGINX,
+};
+
+const isAlpine = ({ entries: { etc } }: FolderEntry): boolean => etc?.kind === "directory" && Object.hasOwn(etc.entries, "alpine-release");
+
+const sets = new Map<string, ReadonlySet<string>>();
+/** The words as a set, which all images share that have them. */
+function setOf(words: string): ReadonlySet<string> {
+  let found = sets.get(words);
+  if (!found) {
+    found = new Set(words.split(" "));
+    sets.set(words, found);
+  }
+  return found;
+}
+
+/** Adds the list to an image. `name`: its name in the catalogue. */
+export function withPresent(image: Image, name: string): Image {
+  if (!Object.hasOwn(OWN, name)) return image;
+  const [own, system] = [setOf(OWN[name]), setOf(isAlpine(image.layer) ? ALPINE : DEBIAN)];
+  return { ...image, hasBesides: (program) => own.has(program) || system.has(program) };
+}
+
+/** Where systems have their programs. */
+const SYSTEM_FOLDERS = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
+const covers = (folder: string, path: string): boolean => path.startsWith(`${folder.replace(/\/$/, "")}/`) || path === folder;
+
+/**
+ * Whether the image certainly lacks the program that a command line begins with, unless mockube has it. `folders`: where volumes are mounted, as they can have
+ * programs; undefined where that is not known.
+ */
+export function lacksProgram({ hasBesides, layer }: Image, [word = ""]: readonly string[], folders: readonly string[] | undefined): boolean {
+  const name = word.slice(word.lastIndexOf("/") + 1);
+  if (!hasBesides || hasBesides(name)) return false;
+  const isMounted = (path: string): boolean => folders?.some((folder) => covers(folder, path)) ?? false;
+  if (!word.includes("/")) return !SYSTEM_FOLDERS.some(isMounted);
+  // the real image can have mockube's programs in other folders
+  return word.startsWith("/") && !programsIn(layer).known.has(name) && folders !== undefined && !isMounted(word);
+}

@@ -1,0 +1,174 @@
+/** Connects the nodes of a Redis Cluster, and does what follows from their view: it is written to `nodes.conf`, and a replica follows its master. */
+import { SystemError } from "../../../errors.js";
+import { acceptConnections } from "../../listener.js";
+import { replaceFile } from "../../write.js";
+import { NextDecision } from "../../decision.js";
+import { PeerLinks, type PeerTalk } from "../../peers.js";
+import type { RedisServer } from "../server.js";
+import { newId } from "../stream.js";
+import { readNodesFile, writeNodesFile } from "./nodes-file.js";
+import { SLOTS } from "./slots.js";
+import type { ClusterMessage, RedisNodeFacts } from "./messages.js";
+import { ClusterView } from "./view.js";
+
+const PORT_STEP = 10_000;
+
+const isSlot = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0 && Number(value) < SLOTS;
+
+/** Whether another node has sent this, and not another program. */
+function isMessage(value: unknown): value is ClusterMessage {
+  const { epoch, nodes } = (value ?? {}) as Partial<ClusterMessage>;
+  if (!Number.isSafeInteger(epoch) || !Array.isArray(nodes) || nodes.length === 0) return false;
+  return nodes.every(
+    (node: Partial<ClusterMessage["nodes"][number]> | null) =>
+      typeof node?.id === "string" &&
+      typeof node.host === "string" &&
+      Array.isArray(node.slots) &&
+      node.slots.every((range: unknown) => Array.isArray(range) && range.length === 2 && range.every(isSlot)),
+  );
+}
+
+export class ClusterBus implements PeerTalk {
+  readonly view: ClusterView;
+  private readonly links: PeerLinks;
+  private isOver = false;
+  /** Counts messages. */
+  sent = 0;
+  received = 0;
+  /** What the others know, and what is in the file. */
+  private told = "";
+  private saved = "";
+  private readonly next: NextDecision;
+
+  constructor(private readonly server: RedisServer) {
+    const { config, process, log } = server;
+    const announced = (name: string): string => config.get(`cluster-announce-${name}`);
+    const me = {
+      host: announced("ip") || process.machine.network.address,
+      port: Number(announced("port")) || Number(config.get("port")),
+      busPort: Number(announced("bus-port")) || this.port,
+      hostname: announced("hostname"),
+    };
+    const stored = this.read();
+    const own = stored?.nodes.find(({ isMe }) => isMe) ?? { id: newId(), epoch: 0, main: undefined };
+    this.view = new ClusterView(
+      { ...me, id: own.id, epoch: own.epoch, main: own.main },
+      {
+        timeout: Number(config.get("cluster-node-timeout")),
+        needsAllSlots: config.get("cluster-require-full-coverage") !== "no",
+        mayReplaceMain: config.get("cluster-replica-no-failover") !== "yes",
+        delay: Math.random,
+        log: (text) => log("*", text),
+      },
+    );
+    log("*", stored ? `Node configuration loaded, I'm ${own.id}` : `No cluster configuration found, I'm ${own.id}`);
+    this.links = new PeerLinks(process, this);
+    this.next = new NextDecision(process, () => this.settle());
+    for (const node of stored?.nodes ?? []) {
+      if (!node.isMe) this.view.add(node, process.now(), "fail?");
+      for (const [from, to] of node.slots) for (let slot = from; slot <= to; slot++) this.view.slots.give(slot, node.id);
+    }
+    if (!stored) return;
+    this.view.epoch = stored.epoch;
+    this.view.change(own.id, { vote: { epoch: stored.lastVote, id: "" } });
+  }
+
+  private get port(): number {
+    const { config } = this.server;
+    return Number(config.get("cluster-port")) || Number(config.get("port")) + PORT_STEP;
+  }
+
+  private get file(): string {
+    return this.server.config.get("cluster-config-file");
+  }
+
+  private read(): ReturnType<typeof readNodesFile> {
+    const { files } = this.server.process;
+    const text = files.kind(this.file) === "file" ? Buffer.from(files.read(this.file)).toString() : "";
+    if (text === "") return undefined;
+    const found = readNodesFile(text);
+    if (found) return found;
+    this.server.log("#", "Unrecoverable error: corrupted cluster config file.");
+    throw new SystemError("EINVAL");
+  }
+
+  /** Works until the returned function is called. Error: SystemError EADDRINUSE. */
+  open(): () => void {
+    const close = acceptConnections(this.server.process, this.port, (connection) => this.links.accept(connection));
+    this.settle();
+    return () => {
+      this.isOver = true;
+      close();
+      this.links.close();
+    };
+  }
+
+  /** `CLUSTER MEET`: joins the cluster of the node at this address. */
+  meet(host: string, busPort: number): void {
+    this.links.call(host, busPort);
+  }
+
+  /** Ends the connections to a node that has left the cluster. */
+  part(id: string): void {
+    this.links.part(id);
+  }
+
+  tell(to: string | undefined): ClusterMessage {
+    this.sent++;
+    return { ...this.view.tell(), offset: this.server.stream.offset, to };
+  }
+
+  hear(message: unknown): string | undefined {
+    const now = this.server.process.now();
+    if (!isMessage(message) || !this.view.accepts(message, now)) return undefined;
+    this.received++;
+    this.view.hear(message, now);
+    return message.nodes[0].id;
+  }
+
+  lose(id: string): void {
+    this.view.lose(id, this.server.process.now());
+  }
+
+  /** The view may have changed: acts on it. */
+  settle(): void {
+    const { view, links } = this;
+    const { process, stream } = this.server;
+    if (this.isOver) return;
+    view.change(view.me.id, { offset: stream.offset });
+    view.judge(process.now());
+    this.follow(view.main);
+    for (const { id, host, busPort, isLinked } of view.others) if (!isLinked) links.call(host, busPort, id);
+    const message = view.tell();
+    // each master tells of its own slots; a node that was away gets those of all
+    const text = JSON.stringify({ ...message, nodes: message.nodes.map((node, i) => (i === 0 ? node : { ...node, slots: undefined })) });
+    if (text !== this.told) {
+      this.told = text;
+      links.tellAll();
+    }
+    this.save();
+    this.next.plan(view.next());
+  }
+
+  private save(): void {
+    const { view } = this;
+    const { process, log } = this.server;
+    const text = writeNodesFile(view, 0);
+    if (text === this.saved) return;
+    this.saved = text;
+    try {
+      replaceFile(process, this.file, text);
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      log("#", `Fatal: can't update cluster config file: ${error.message}`);
+    }
+  }
+
+  private follow(main: RedisNodeFacts | undefined): void {
+    const { link, stream } = this.server;
+    if (main?.host === link.main?.host && main?.port === link.main?.port) return;
+    if (main && !link.main) stream.isKept = true;
+    link.follow(main && { host: main.host, port: main.port });
+    if (!main) stream.rename();
+  }
+}

@@ -1,0 +1,224 @@
+/** The commands of Redis Cluster. Source: clusterCommand in cluster.c, clusterCommandSpecial in cluster_legacy.c. */
+import { type CommandGroup, type RedisCall, syntaxError, whole } from "../command.js";
+import { describeNode, describeNodes } from "../cluster/nodes-file.js";
+import type { RedisNode } from "../cluster/messages.js";
+import { clusterInfo, clusterShards, clusterSlots } from "../cluster/reports.js";
+import { slotOf, SLOTS } from "../cluster/slots.js";
+import type { ClusterView } from "../cluster/view.js";
+import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
+import { newId } from "../stream.js";
+import { migrate, restore } from "./migrate.js";
+
+interface ClusterCall extends RedisCall {
+  readonly view: ClusterView;
+  readonly now: number;
+}
+type ClusterHandler = (call: ClusterCall, ...words: string[]) => RedisReply;
+
+function slot(text: string): number {
+  const number = /^\d+$/.test(text) ? Number(text) : SLOTS;
+  if (number >= SLOTS) throw new RedisError("ERR Invalid or out of range slot");
+  return number;
+}
+
+function nodeOf(view: ClusterView, id: string, otherwise = `ERR Unknown node ${id}`): RedisNode {
+  const node = view.nodes.get(id);
+  if (!node) throw new RedisError(otherwise);
+  return node;
+}
+
+const keysIn = ({ db }: RedisCall, number: number): string[] => [...db.entries().keys()].filter((key) => slotOf(key) === number);
+
+/** `ADDSLOTS` and `DELSLOTS`. */
+const assign =
+  (isAdded: boolean, isRange = false): ClusterHandler =>
+  ({ view }, ...words) => {
+    const numbers = words.map(slot);
+    const name = `${isAdded ? "add" : "del"}slots${isRange ? "range" : ""}`;
+    if (words.length === 0 || (isRange && words.length % 2 === 1)) throw new RedisError(`ERR wrong number of arguments for 'cluster|${name}' command`);
+    const meant = isRange
+      ? numbers.flatMap((from, i) => {
+          if (i % 2 === 1) return [];
+          const to = numbers[i + 1];
+          if (from > to) throw new RedisError(`ERR start slot number ${from} is greater than end slot number ${to}`);
+          return Array.from({ length: to - from + 1 }, (_, j) => from + j);
+        })
+      : numbers;
+    const seen = new Set<number>();
+    for (const one of meant) {
+      if (isAdded === (view.ownerOf(one) !== undefined)) throw new RedisError(`ERR Slot ${one} is already ${isAdded ? "busy" : "unassigned"}`);
+      if (seen.has(one)) throw new RedisError(`ERR Slot ${one} specified multiple times`);
+      seen.add(one);
+    }
+    for (const one of seen) view.slots.give(one, isAdded ? view.me.id : undefined);
+    return OK;
+  };
+
+const setSlot: ClusterHandler = (call, text, action = "", id = "") => {
+  const { view } = call;
+  const { me } = view;
+  if (me.main) throw new RedisError("ERR Please use SETSLOT only with masters.");
+  const number = slot(text);
+  const isOurs = view.ownerOf(number) === me;
+  const word = action.toLowerCase();
+  if (word === "stable") for (const map of [view.migrating, view.importing]) map.delete(number);
+  if (word === "stable") return OK;
+  if (!["migrating", "importing", "node"].includes(word) || id === "")
+    throw new RedisError("ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP");
+  if (word === "migrating" && !isOurs) throw new RedisError(`ERR I'm not the owner of hash slot ${number}`);
+  if (word === "importing" && isOurs) throw new RedisError(`ERR I'm already the owner of hash slot ${number}`);
+  const node = nodeOf(view, id, word === "node" ? undefined : `ERR I don't know about node ${id}`);
+  if (node.main) throw new RedisError("ERR Target node is not a master");
+  if (word === "migrating") view.migrating.set(number, id);
+  else if (word === "importing") view.importing.set(number, id);
+  else {
+    if (isOurs && node !== me && keysIn(call, number).length > 0)
+      throw new RedisError(`ERR Can't assign hashslot ${number} to a different node while I still hold keys for this hash slot.`);
+    view.migrating.delete(number);
+    view.slots.give(number, id);
+    if (node === me && view.importing.delete(number)) view.raise();
+    if (isOurs && node !== me && view.slots.of(me.id).length === 0) view.change(me.id, { main: id });
+  }
+  return OK;
+};
+
+const replicate: ClusterHandler = ({ view, db }, id) => {
+  const { me } = view;
+  const node = nodeOf(view, id);
+  if (node === me) throw new RedisError("ERR Can't replicate myself");
+  if (node.main) throw new RedisError("ERR I can only replicate a master, not a replica.");
+  if (!me.main && (view.slots.of(me.id).length > 0 || db.entries().size > 0))
+    throw new RedisError("ERR To set a master the node must be empty and without assigned slots.");
+  view.change(me.id, { main: id });
+  return OK;
+};
+
+const failover: ClusterHandler = ({ view, now }, word = "") => {
+  if (!/^(?:force|takeover)?$/i.test(word)) throw syntaxError();
+  const { main } = view;
+  if (!view.me.main) throw new RedisError("ERR You should send CLUSTER FAILOVER to a replica");
+  if (!main) throw new RedisError("ERR I'm a replica but my master is unknown to me");
+  if (word === "" && !main.isLinked) throw new RedisError("ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
+  if (/^takeover$/i.test(word)) {
+    view.raise();
+    view.replaceMain(view.epoch);
+  } else view.stand(now);
+  return OK;
+};
+
+const setEpoch: ClusterHandler = ({ view }, text) => {
+  const epoch = whole(text);
+  if (epoch < 0) throw new RedisError(`ERR Invalid config epoch specified: ${epoch}`);
+  if (view.nodes.size > 1) throw new RedisError("ERR The user can assign a config epoch only when the node does not know any other node.");
+  if (view.me.epoch !== 0) throw new RedisError("ERR Node config epoch is already non-zero");
+  view.change(view.me.id, { epoch });
+  view.epoch = Math.max(view.epoch, epoch);
+  return OK;
+};
+
+const forget: ClusterHandler = ({ view, now, server }, id) => {
+  const node = nodeOf(view, id);
+  if (node === view.me) throw new RedisError("ERR I tried hard but I can't forget myself...");
+  if (node === view.main) throw new RedisError("ERR Can't forget my master!");
+  view.forget(id, now);
+  server.cluster?.part(id);
+  return OK;
+};
+
+const reset: ClusterHandler = ({ view, db, server }, word = "soft") => {
+  if (!/^(?:soft|hard)$/i.test(word)) throw syntaxError();
+  if (!view.me.main && db.entries().size > 0) throw new RedisError("ERR CLUSTER RESET can't be called with master nodes containing keys");
+  const others = view.others.map(({ id }) => id);
+  if (view.me.main) db.clear();
+  view.reset(/^hard$/i.test(word) ? newId() : view.me.id);
+  for (const id of others) server.cluster?.part(id);
+  return OK;
+};
+
+const meet: ClusterHandler = ({ server }, host, port, busPort = String(Number(port) + 10_000)) => {
+  if (!/^\d+$/.test(port)) throw new RedisError(`ERR Invalid base port specified: ${port}`);
+  if (!/^\d+$/.test(busPort)) throw new RedisError(`ERR Invalid bus port specified: ${busPort}`);
+  if (!/^[\d.]+$|:/.test(host) || Number(busPort) > 65_535) throw new RedisError(`ERR Invalid node address specified: ${host}:${port}`);
+  server.cluster?.meet(host, Number(busPort));
+  return OK;
+};
+
+const replicas: ClusterHandler = ({ view, now }, id) => {
+  if (nodeOf(view, id).main) throw new RedisError("ERR The specified node is not a master");
+  return [...view.nodes.values()].filter(({ main }) => main === id).map((node) => describeNode(view, node, now));
+};
+
+/** By their usage, as in `CommandGroup`; a word with a question mark can be absent. */
+const SUBCOMMANDS: Readonly<Record<string, ClusterHandler>> = {
+  "ADDSLOTS ...": assign(true),
+  "ADDSLOTSRANGE ...": assign(true, true),
+  BUMPEPOCH: ({ view }) => new StatusReply(`${view.raise() ? "BUMPED" : "STILL"} ${view.me.epoch}`),
+  "COUNTKEYSINSLOT slot": (call, text) => keysIn(call, slot(text)).length,
+  "DELSLOTS ...": assign(false),
+  "DELSLOTSRANGE ...": assign(false, true),
+  "FAILOVER option?": failover,
+  FLUSHSLOTS: ({ view, db }) => {
+    if (db.entries().size > 0) throw new RedisError("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
+    for (let one = 0; one < SLOTS; one++) if (view.ownerOf(one) === view.me) view.slots.give(one, undefined);
+    return OK;
+  },
+  "FORGET id": forget,
+  "GETKEYSINSLOT slot count": (call, text, count) => keysIn(call, slot(text)).slice(0, whole(count)),
+  INFO: ({ view, server }) => clusterInfo(view, server.cluster ?? { sent: 0, received: 0 }),
+  "KEYSLOT key": (_, key) => slotOf(key),
+  "MEET host port busport?": meet,
+  MYID: ({ view }) => view.me.id,
+  NODES: ({ view, now }) => describeNodes(view, now),
+  "REPLICAS id": replicas,
+  "REPLICATE id": replicate,
+  "RESET option?": reset,
+  SAVECONFIG: () => OK,
+  "SET-CONFIG-EPOCH epoch": setEpoch,
+  "SETSLOT slot action id?": setSlot,
+  SHARDS: ({ view }) => clusterShards(view),
+  "SLAVES id": replicas,
+  SLOTS: ({ view }) => clusterSlots(view),
+};
+const BY_NAME = new Map(
+  Object.entries(SUBCOMMANDS).map(([usage, run]) => {
+    const [name, ...words] = usage.split(" ");
+    const isOpen = words[0] === "...";
+    return [name, { run, least: isOpen ? 0 : words.filter((word) => !word.endsWith("?")).length, most: isOpen ? Number.POSITIVE_INFINITY : words.length }];
+  }),
+);
+
+function cluster(call: RedisCall, word: string, ...words: string[]): RedisReply {
+  const { server } = call;
+  if (!server.cluster) throw new RedisError("ERR This instance has cluster support disabled");
+  const found = BY_NAME.get(word.toUpperCase());
+  if (!found) throw new RedisError(`ERR unknown subcommand '${word}'. Try CLUSTER HELP.`);
+  if (words.length < found.least || words.length > found.most)
+    throw new RedisError(`ERR wrong number of arguments for 'cluster|${word.toLowerCase()}' command`);
+  const { view } = server.cluster;
+  const reply = found.run({ ...call, view, now: server.process.now() }, ...words);
+  server.cluster.settle();
+  return reply;
+}
+
+const reading =
+  (isReading: boolean) =>
+  ({ server, session }: RedisCall): RedisReply => {
+    if (!server.cluster) throw new RedisError("ERR This instance has cluster support disabled");
+    session.isReading = isReading;
+    return OK;
+  };
+
+export const CLUSTER: CommandGroup = {
+  reads: {
+    ASKING: ({ server, session }) => {
+      if (!server.cluster) throw new RedisError("ERR This instance has cluster support disabled");
+      session.isAsking = true;
+      return OK;
+    },
+    "CLUSTER subcommand ...": cluster,
+    "MIGRATE host port key db timeout ...": migrate,
+    READONLY: reading(true),
+    READWRITE: reading(false),
+  },
+  writes: { "RESTORE key ttl value ...": restore },
+};

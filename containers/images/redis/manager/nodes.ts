@@ -1,0 +1,169 @@
+/** What `redis-cli --cluster` knows of the nodes that it talks to. Source: clusterManagerNodeLoadInfo and its neighbours in redis-cli.c. */
+import type { Process } from "../../../program.js";
+import { readLine } from "../../../shell/streams.js";
+import { RedisClient, RedisConnectionError } from "../client.js";
+import { readNodesFile, type StoredNode } from "../cluster/nodes-file.js";
+import { rangesByOwner, SLOTS } from "../cluster/slots.js";
+import type { RedisOptions } from "../options.js";
+import { RedisError, type RedisReply } from "../protocol.js";
+
+export interface ManagedNode {
+  readonly client: RedisClient;
+  readonly host: string;
+  readonly port: number;
+  readonly id: string;
+  /** As in `CLUSTER NODES`, without `myself`. */
+  readonly flags: readonly string[];
+  readonly slots: Set<number>;
+  /** Slots on their way, as `CLUSTER NODES` shows them. */
+  readonly moves: readonly string[];
+  main: string | undefined;
+}
+
+const COLOURS = { info: "29;1m", warning: "33;1m", error: "31;1m", ok: "32;1m" } as const;
+
+/** Ends the command with exit code 1. The message, if any, goes to standard error. */
+export class ManagerError extends Error {}
+
+export const placeOf = ({ host, port }: Pick<ManagedNode, "host" | "port">): string => `${host}:${port}`;
+
+const numbersOf = ({ slots }: StoredNode): Set<number> => new Set(slots.flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, i) => from + i)));
+
+export class ClusterManager {
+  nodes: ManagedNode[] = [];
+  /** Problems that were found. */
+  errors = 0;
+  private readonly clients: RedisClient[] = [];
+
+  constructor(
+    readonly process: Process,
+    private readonly options: RedisOptions,
+  ) {}
+
+  get password(): string | undefined {
+    return this.options.password;
+  }
+
+  /** The value of `--cluster-replicas` and similar options. */
+  option = (name: string): string | undefined => this.options.clusterOptions.get(name);
+
+  print(text: string): Promise<void> {
+    return this.process.stdout.write(text);
+  }
+
+  async log(kind: keyof typeof COLOURS, text: string): Promise<void> {
+    const isColoured = this.process.descriptors.get(1)?.terminal && /xterm/.test(this.process.env.get("TERM") ?? "");
+    await this.print(isColoured ? `\x1b[${COLOURS[kind]}${text}\n\x1b[0m` : `${text}\n`);
+  }
+
+  async report(text: string): Promise<void> {
+    this.errors++;
+    await this.log("error", text);
+  }
+
+  /** The next line of standard input. */
+  async question(text: string): Promise<string> {
+    await this.print(text);
+    const line = await readLine(this.process, this.process.stdin);
+    if (!line) throw new ManagerError("");
+    return line.toString().trimEnd();
+  }
+
+  /** The answer of a node. Error: ManagerError when it is an error. */
+  async ask(node: Pick<ManagedNode, "client" | "host" | "port">, ...words: readonly (string | number)[]): Promise<RedisReply> {
+    const reply = await node.client.ask(words.map(String));
+    if (!(reply instanceof RedisError)) return reply;
+    await this.log("error", `Node ${placeOf(node)} replied with error:\n${reply.message}`);
+    throw new ManagerError("");
+  }
+
+  /** A node without those that it knows. */
+  async connect(host: string, port: number): Promise<{ readonly node: ManagedNode; readonly friends: readonly StoredNode[] }> {
+    const client = new RedisClient(this.process, { ...this.options, host, port, db: 0 });
+    this.clients.push(client);
+    await client.reach();
+    const info = String(await this.ask({ client, host, port }, "INFO"));
+    if (!info.includes("cluster_enabled:1")) {
+      await this.log("error", `[ERR] Node ${host}:${port} is not configured as a cluster node.`);
+      throw new ManagerError("");
+    }
+    const all = readNodesFile(String(await this.ask({ client, host, port }, "CLUSTER", "NODES")))?.nodes ?? [];
+    const me = all.find(({ isMe }) => isMe);
+    if (!me) throw new ManagerError("Error: invalid CLUSTER NODES reply\n");
+    const flags = me.flags.filter((flag) => flag !== "myself");
+    const node = { client, host, port, id: me.id, flags, slots: numbersOf(me), moves: me.moves, main: me.main };
+    return { node, friends: all.filter((one) => one !== me) };
+  }
+
+  /** Loads the whole cluster of a node. */
+  async load(host: string, port: number): Promise<void> {
+    const { node, friends } = await this.connect(host, port);
+    this.nodes = [node];
+    for (const friend of friends) {
+      if (friend.flags.some((flag) => flag === "fail" || flag === "noaddr")) continue;
+      try {
+        this.nodes.push((await this.connect(friend.host, friend.port)).node);
+      } catch (error) {
+        if (!(error instanceof RedisConnectionError)) throw error;
+        await this.process.stderr.write(error.message);
+      }
+    }
+    for (const { main, ...one } of this.nodes)
+      if (main && !this.find(main)) await this.log("warning", `*** WARNING: ${placeOf(one)} claims to be slave of unknown node ID ${main}.`);
+  }
+
+  /** A node without data that knows no other node. */
+  async loadEmpty(host: string, port: number): Promise<ManagedNode> {
+    const { node, friends } = await this.connect(host, port);
+    if (friends.length === 0 && (await this.ask(node, "DBSIZE")) === 0) return node;
+    const why = "Either the node already knows other nodes (check with CLUSTER NODES) or contains some key in database 0.";
+    await this.log("error", `[ERR] Node ${placeOf(node)} is not empty. ${why}`);
+    throw new ManagerError("");
+  }
+
+  get masters(): ManagedNode[] {
+    return this.nodes.filter(({ main }) => !main);
+  }
+  find = (id: string): ManagedNode | undefined => this.nodes.find((node) => node.id === id);
+  replicasOf = (id: string): number => this.nodes.filter(({ main }) => main === id).length;
+  get leastFollowed(): ManagedNode {
+    return this.masters.reduce((least, node) => (this.replicasOf(node.id) < this.replicasOf(least.id) ? node : least));
+  }
+
+  /** Source: clusterManagerNodeInfo. `isPlanned`: it does not follow its master yet. */
+  describe({ id, slots, flags, main, ...node }: ManagedNode, indent = "", isPlanned = false): string {
+    if (isPlanned && main) return `${indent}S: ${id} ${placeOf(node)}\n${indent}   replicates ${main}\n`;
+    const ranges = rangesByOwner(Array.from({ length: SLOTS }, (_, slot) => (slots.has(slot) ? id : undefined))).get(id) ?? [];
+    const shown = ranges.map(([from, to]) => (from === to ? `[${from}]` : `[${from}-${to}]`)).join(",");
+    const replicas = this.replicasOf(id);
+    const more = main ? `${indent}   replicates ${main}\n` : replicas > 0 && !isPlanned ? `${indent}   ${replicas} additional replica(s)\n` : "";
+    return `${indent}${main ? "S" : "M"}: ${id} ${placeOf(node)}\n${indent}   slots:${shown} (${slots.size} slots) ${flags.join(",")}\n${more}`;
+  }
+
+  /** Whether all nodes know the same masters for the same slots. */
+  async agree(): Promise<boolean> {
+    const views = new Set<string>();
+    for (const node of this.nodes) {
+      const stored = readNodesFile(String(await this.ask(node, "CLUSTER", "NODES")))?.nodes ?? [];
+      const owners = stored.flatMap(({ id, slots }) => (slots.length > 0 ? [`${id}:${slots.join()}`] : []));
+      views.add(owners.sort().join("|"));
+    }
+    return views.size === 1;
+  }
+
+  /** Source: clusterManagerWaitForClusterJoin. */
+  async join(): Promise<void> {
+    // before the first second, the nodes agree as none knows of any slot
+    await this.process.sleep(1000);
+    await this.print("Waiting for the cluster to join\n");
+    while (!(await this.agree())) {
+      await this.print(".");
+      await this.process.sleep(1000);
+    }
+    await this.print("\n");
+  }
+
+  close(): void {
+    for (const client of this.clients) client.close();
+  }
+}

@@ -1,0 +1,182 @@
+/** One server: its data, and how it runs commands. */
+import type { Duplex } from "node:stream";
+import { SystemError } from "../../errors.js";
+import type { Process } from "../../program.js";
+import { type RedisResult, type RedisCall, type RedisCommand, commandsOf } from "./command.js";
+import type { ClusterBus } from "./cluster/bus.js";
+import { keysOf, redirection } from "./cluster/route.js";
+import { CLUSTER } from "./commands/cluster.js";
+import { CONNECTION } from "./commands/connection.js";
+import { HASHES } from "./commands/hashes.js";
+import { KEYS } from "./commands/keys.js";
+import { LISTS } from "./commands/lists.js";
+import { PUBSUB } from "./commands/pubsub.js";
+import { REPLICATION } from "./commands/replication.js";
+import { SERVER } from "./commands/server.js";
+import { SETS } from "./commands/sets.js";
+import { SORTED_SETS } from "./commands/sorted-sets.js";
+import { STRINGS } from "./commands/strings.js";
+import { TRANSACTIONS } from "./commands/transactions.js";
+import type { RedisConfig } from "./config.js";
+import { RedisDisk } from "./disk.js";
+import { RedisKeyspace } from "./keyspace.js";
+import { ReplicationLink } from "./link.js";
+import { type RedisLog, logOf } from "./log.js";
+import { RedisError, StatusReply } from "./protocol.js";
+import { RedisReplicas } from "./replicas.js";
+import { RedisSession } from "./session.js";
+import { newId, ReplicationStream } from "./stream.js";
+import { BlockedClients } from "./waiting.js";
+
+const COMMANDS = commandsOf([STRINGS, KEYS, LISTS, HASHES, SETS, SORTED_SETS, CONNECTION, TRANSACTIONS, PUBSUB, SERVER, REPLICATION, CLUSTER]);
+
+/** Most bytes that one server may hold, whatever its settings. */
+const ROOM = 64 * 1024 * 1024;
+/** The memory of a server without data. */
+const EMPTY = 1_000_000;
+/** These commands run at once in a transaction; others are queued. */
+const AT_ONCE = new Set(["EXEC", "DISCARD", "MULTI", "QUIT"]);
+/** These commands need no more memory, so they also run when the server is full. */
+const SHRINKING = /^(?:DEL|UNLINK|FLUSH|EXPIRE|PEXPIRE|PERSIST|GETDEL|[LR]POP|LREM|LTRIM|HDEL|SREM|SPOP|ZREM|ZPOP)/;
+
+export class RedisServer {
+  readonly runId = newId();
+  readonly startedAt: number;
+  readonly log: RedisLog;
+  readonly databases: readonly RedisKeyspace[];
+  readonly stream = new ReplicationStream();
+  readonly waiting: BlockedClients;
+  readonly replicas = new RedisReplicas(this);
+  readonly link: ReplicationLink;
+  readonly disk: RedisDisk;
+  readonly sessions = new Set<RedisSession>();
+  /** The session that runs the commands in the server's own files. */
+  readonly loader: RedisSession;
+  /** Counts connections and commands. */
+  connections = 0;
+  commands = 0;
+  /** How many commands exist. */
+  readonly known = COMMANDS.size;
+  isOver = false;
+  /** Set when the server is a node of a Redis Cluster. */
+  cluster: ClusterBus | undefined;
+  /** Called when a client asks the server to end. */
+  shutDown: () => void = () => {};
+
+  constructor(
+    readonly process: Process,
+    readonly config: RedisConfig,
+    readonly version: string,
+  ) {
+    this.startedAt = process.now();
+    this.log = logOf(process, () => (this.link.main ? "S" : "M"));
+    this.databases = Array.from({ length: Math.min(1024, Number(config.get("databases")) || 16) }, () => new RedisKeyspace(() => process.now()));
+    this.waiting = new BlockedClients(process);
+    this.link = new ReplicationLink(this);
+    this.disk = new RedisDisk(this);
+    this.loader = new RedisSession(this, 0);
+    this.loader.isMain = true;
+  }
+
+  isSince = (major: number, minor = 0): boolean => {
+    const [ours, second] = this.version.split(".").map(Number);
+    return ours > major || (ours === major && second >= minor);
+  };
+
+  get changes(): number {
+    return this.databases.reduce((sum, db) => sum + db.changes, 0);
+  }
+
+  /** The size of the data in bytes. */
+  get memory(): number {
+    return this.databases.reduce((sum, db) => sum + db.size, 0);
+  }
+
+  /** The data with the server's own memory. */
+  get used(): number {
+    return EMPTY + this.memory;
+  }
+
+  serve(connection: Duplex): void {
+    const session = new RedisSession(this, ++this.connections, connection);
+    this.sessions.add(session);
+    session.closed(() => this.sessions.delete(session));
+  }
+
+  /** The answer for a client, which may be an error. */
+  answer(session: RedisSession, words: readonly string[]): RedisResult {
+    this.commands++;
+    try {
+      return this.run(session, words);
+    } catch (error) {
+      // the server cannot write to its folder
+      if (error instanceof SystemError) return new RedisError(`ERR ${error.message}`);
+      if (!(error instanceof RedisError)) throw error;
+      if (session.queue) session.isSpoilt = true;
+      return error;
+    }
+  }
+
+  /** Error: RedisError. */
+  run(session: RedisSession, words: readonly string[]): RedisResult {
+    const [name, ...args] = words;
+    const command = COMMANDS.get(name.toUpperCase());
+    if (!command)
+      throw new RedisError(`ERR unknown command '${name.slice(0, 128)}', with args beginning with: ${args.map((arg) => `'${arg.slice(0, 128)}' `).join("")}`);
+    session.lastCommand = name.toLowerCase();
+    if (args.length < command.least || args.length > command.most) throw new RedisError(`ERR wrong number of arguments for '${name.toLowerCase()}' command`);
+    if (command.kind !== "open" && !session.isMain && !session.isKnown && this.config.get("requirepass") !== "")
+      throw new RedisError("NOAUTH Authentication required.");
+    if (this.cluster && !session.isMain) this.route(this.cluster, command, session, args);
+    if (session.queue && !AT_ONCE.has(command.name)) {
+      session.queue.push(words);
+      return new StatusReply("QUEUED");
+    }
+    const call: RedisCall = { db: this.databases[session.db], server: this, session };
+    return command.kind === "writes" ? this.write(command, call, words) : command.run(call, ...args);
+  }
+
+  /** Error: RedisError when another node has the keys. */
+  private route({ view }: ClusterBus, command: RedisCommand, session: RedisSession, args: readonly string[]): void {
+    const { isAsking, isReading } = session;
+    session.isAsking = false;
+    const has = (key: string): boolean => this.databases[0].find(key) !== undefined;
+    const error = redirection(view, { keys: keysOf(command, args), isWrite: command.kind === "writes", isAsking, isReading, has });
+    if (error !== undefined) throw new RedisError(error);
+  }
+
+  private write({ name, run }: RedisCommand, call: RedisCall, words: readonly string[]): RedisResult {
+    const { session } = call;
+    if (this.link.main && !session.isMain && this.config.get("replica-read-only") !== "no")
+      throw new RedisError("READONLY You can't write against a read only replica.");
+    if (!session.isMain && !SHRINKING.test(name)) this.makeRoom();
+    const before = this.changes;
+    const reply = run(call, ...words.slice(1));
+    if (this.changes === before) return reply;
+    // commands from the main server are passed on unchanged
+    if (!session.isMain) this.tell(this.stream.textOf(session.db, call.instead ?? words));
+    this.waiting.look();
+    return reply;
+  }
+
+  /** Passes a change on to replicas and files. */
+  tell(text: string): void {
+    this.replicas.tell(text);
+    this.disk.add(text);
+  }
+
+  /** Removes keys for `maxmemory-policy`. Error: RedisError when there is still no room. */
+  private makeRoom(): void {
+    const most = Math.min(Number(this.config.get("maxmemory")) || ROOM, ROOM);
+    if (this.memory <= most) return;
+    const policy = this.config.get("maxmemory-policy");
+    for (const [number, db] of policy === "noeviction" ? [] : this.databases.entries())
+      for (const [key, { until }] of db.entries()) {
+        if (this.memory <= most) return;
+        if (policy.startsWith("volatile") && until === undefined) continue;
+        db.drop(key);
+        this.tell(this.stream.textOf(number, ["DEL", key]));
+      }
+    if (this.memory > most) throw new RedisError("OOM command not allowed when used memory > 'maxmemory'.");
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * Kubernetes' sample of an extension API server: flunders and fischers. It has no watches, and keeps its objects in memory. Source: k8s.io/sample-apiserver.
+ */
+import { goJson } from "../../../api/machinery/go-json.js";
+import { SelectorError } from "../../../api/kinds/labels.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { executable, folder } from "../../files/layer.js";
+import type { Program } from "../../program.js";
+import { FATAL, identityOf, LOG_FLAGS, TLS_FLAGS } from "../agnhost/identity.js";
+import { serve } from "../agnhost/serving.js";
+import { debianSystem } from "../debian.js";
+import { readFlags } from "../go/flags.js";
+import { log } from "../go/log.js";
+import { notFound, createTextResponse } from "../go/web.js";
+import type { ImageCatalogue } from "../image.js";
+import { layers } from "../system.js";
+import type { WebHandler, WebResponse, WebRequest } from "../web/http.js";
+import { GROUP, Objects, type SampleApiPath, SampleApiError, type SampleApiResource } from "./objects.js";
+
+const FLUNDERS: SampleApiResource = { name: "flunders", singularName: "flunder", namespaced: true, kind: "Flunder" };
+const FISCHERS: SampleApiResource = { name: "fischers", singularName: "fischer", namespaced: false, kind: "Fischer" };
+const VERSIONS: Readonly<Record<string, readonly SampleApiResource[]>> = { v1beta1: [FLUNDERS], v1alpha1: [FISCHERS, FLUNDERS] };
+const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "update"];
+
+const json = (value: object, status = 200): WebResponse => createTextResponse(`${goJson(value)}\n`, status, { "Content-Type": "application/json" });
+const success = (details: object): object => ({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", details });
+
+const versionsOf = Object.keys(VERSIONS).map((version) => ({ groupVersion: `${GROUP}/${version}`, version }));
+const group = { name: GROUP, versions: versionsOf, preferredVersion: versionsOf[0] };
+
+function discovery(path: string): WebResponse | undefined {
+  if (path === "/apis") return json({ kind: "APIGroupList", apiVersion: "v1", groups: [group] });
+  if (path === `/apis/${GROUP}`) return json({ kind: "APIGroup", apiVersion: "v1", ...group });
+  const [, version = ""] = /^\/apis\/wardle\.example\.com\/(\w+)$/.exec(path) ?? [];
+  if (!Object.hasOwn(VERSIONS, version)) return undefined;
+  const resources = VERSIONS[version]?.map((resource) => ({ ...resource, verbs: VERBS }));
+  return json({ kind: "APIResourceList", apiVersion: "v1", groupVersion: `${GROUP}/${version}`, resources });
+}
+
+function placeOf(path: string): SampleApiPath | undefined {
+  const [, version = "", namespace = "", plural, name = ""] =
+    /^\/apis\/wardle\.example\.com\/(\w+)(?:\/namespaces\/([^/]+))?\/(\w+)(?:\/([^/]+))?$/.exec(path) ?? [];
+  const resource = Object.hasOwn(VERSIONS, version) ? VERSIONS[version]?.find((one) => one.name === plural) : undefined;
+  return resource && { resource, apiVersion: `${GROUP}/${version}`, namespace, name };
+}
+
+const COLUMNS = [
+  { name: "Name", type: "string", format: "name", description: "", priority: 0 },
+  { name: "Created At", type: "date", format: "", description: "", priority: 0 },
+];
+
+/** Source: apiserver pkg/registry/rest defaultTableConvertor. */
+const tableOf = (metadata: object, objects: readonly KubeObject[]): object => ({
+  kind: "Table",
+  apiVersion: "meta.k8s.io/v1",
+  metadata,
+  columnDefinitions: COLUMNS,
+  rows: objects.map((object) => ({
+    cells: [object.metadata.name, object.metadata.creationTimestamp],
+    object: { kind: "PartialObjectMetadata", apiVersion: "meta.k8s.io/v1", metadata: object.metadata },
+  })),
+});
+
+function act(objects: Objects, place: SampleApiPath, { method, query, headers, body }: WebRequest): WebResponse {
+  const { resource, apiVersion, name } = place;
+  const isTable = headers.accept?.includes("as=Table") === true;
+  const given = (): KubeObject => JSON.parse(body.toString()) as KubeObject;
+  if (name === "") {
+    const { items, resourceVersion } = objects.list(place, query.get("labelSelector") ?? "");
+    if (method === "POST") return json(objects.create(place, given()), 201);
+    if (method === "DELETE") for (const { metadata } of items) objects.delete({ ...place, namespace: metadata.namespace ?? "", name: metadata.name ?? "" });
+    else if (method !== "GET" || query.has("watch"))
+      throw new SampleApiError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource");
+    return json(isTable ? tableOf({ resourceVersion }, items) : { kind: `${resource.kind}List`, apiVersion, metadata: { resourceVersion }, items });
+  }
+  if (method === "GET") {
+    const found = objects.get(place);
+    return json(isTable ? tableOf({ resourceVersion: found.metadata.resourceVersion }, [found]) : found);
+  }
+  if (method === "PUT") return json(objects.replace(place, given()));
+  if (method === "DELETE") return json(success({ name, group: GROUP, kind: resource.name, uid: objects.delete(place).metadata.uid }));
+  if (headers["content-type"] !== "application/merge-patch+json")
+    throw new SampleApiError(
+      415,
+      "UnsupportedMediaType",
+      "the body of the request was in an unknown format - accepted media types include: application/merge-patch+json",
+    );
+  return json(objects.patch(place, given()));
+}
+
+function answer(objects: Objects, request: WebRequest): WebResponse {
+  const { path } = request;
+  if (["/readyz", "/livez", "/healthz"].includes(path)) return createTextResponse("ok");
+  const place = placeOf(path);
+  if (!place) return discovery(path) ?? notFound();
+  try {
+    return act(objects, place, request);
+  } catch (error) {
+    const refusal = error instanceof SyntaxError || error instanceof SelectorError ? new SampleApiError(400, "BadRequest", error.message) : error;
+    if (!(refusal instanceof SampleApiError)) throw error;
+    const { message, reason, details, code } = refusal;
+    return json({ kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, reason, details, code }, code);
+  }
+}
+
+const FLAGS = { ...TLS_FLAGS, ...LOG_FLAGS, "secure-port": 443, "etcd-servers": "", "audit-log-path": "", "audit-log-maxage": 0, "audit-log-maxbackup": 0 };
+
+const sampleApiServer: Program = async (process) => {
+  const { flags } = readFlags(process.args.slice(1), FLAGS, { v: "v" });
+  const identity = await identityOf(process, flags, "run.go:72");
+  if (!identity) return FATAL;
+  const objects = new Objects(() => process.now());
+  const respond: WebHandler = (request) => answer(objects, request);
+  await log(process, `Serving securely on [::]:${flags["secure-port"]}`, "I", "secure_serving.go:210");
+  return serve(process, [[flags["secure-port"], respond, identity]]);
+};
+
+const PROGRAM = "sample-apiserver";
+
+export const SAMPLE_API_SERVER: ImageCatalogue = {
+  "e2e-test-images/sample-apiserver": () => ({
+    entrypoint: [`/${PROGRAM}`],
+    layer: layers(debianSystem("12"), folder({ [PROGRAM]: executable(sampleApiServer) })),
+  }),
+};

@@ -1,0 +1,103 @@
+/** The container runtime for the kubelet: makes containers from images and starts their programs. */
+import type { Containers } from "./container.js";
+import { Disks } from "./files/disk.js";
+import { folderVolume } from "./files/mounts.js";
+import { FileQuota } from "./files/quota.js";
+import { imageOf as ourImageOf } from "./images/index.js";
+import { type Image, wordsOf } from "./images/image.js";
+import { laptopImage } from "./images/laptop.js";
+import { readNature } from "./images/classify.js";
+import { lacksProgram } from "./images/present.js";
+import type { KernelOptions, Time } from "./kernel/kernel.js";
+import { MemoryPool } from "./kernel/memory.js";
+import { SharedNumbers } from "./kernel/numbers.js";
+import { ProgramTurns } from "./kernel/turns.js";
+import { Wires, type WiresOptions } from "./kernel/wires.js";
+import { ownImages } from "./own/index.js";
+import type { Programs } from "./own/types.js";
+import type { NetworkStack, Program } from "./program.js";
+import { textIn } from "./runtime/mounted.js";
+import { mayWrite } from "./runtime/rights.js";
+import { kindAt } from "./runtime/root.js";
+import { patient } from "./runtime/patience.js";
+import { startContainer } from "./runtime/start.js";
+
+export interface ContainersOptions extends WiresOptions {
+  readonly time: Time;
+  /** The state folder, which contains the mounted folders. */
+  readonly state: string;
+  /** Sends a question to the cluster's name server for the client at an address; question and answer are DNS messages. */
+  ask(message: Uint8Array, from: string): ReturnType<NetworkStack["ask"]>;
+  /** Makes the name server of a pod that runs CoreDNS. */
+  readonly serveNames?: NetworkStack["serveNames"];
+  /** Called when a container's programs begin to work, and when all of them wait. */
+  readonly work?: KernelOptions["work"];
+  /** How many bytes the programs of all containers may buffer together; unlimited when absent. */
+  readonly memory?: number;
+  /** The user's own programs. */
+  readonly programs?: Programs;
+  /** All containers are machines of learners, with these commands. */
+  readonly laptop?: Readonly<Record<string, Program>>;
+}
+
+/** The contents of files are outside the heap, so they get more than `memory`, and at least what one container can write. */
+const MIN_FILE_BYTES = 320 * 1024 * 1024;
+/** The heap that a file in memory needs, apart from its content. */
+const ENTRY_BYTES = 512;
+
+const nobody: KernelOptions["work"] = { begin() {}, end() {} };
+
+/** Makes the one runtime for all containers of a cluster. */
+export function createContainers({
+  time,
+  state,
+  ask,
+  serveNames,
+  work = nobody,
+  programs,
+  laptop,
+  memory = Number.POSITIVE_INFINITY,
+  ...network
+}: ContainersOptions): Containers {
+  const wires = new Wires(network);
+  const shared = { time, turns: new ProgramTurns(), memory: new MemoryPool(memory), killsSingleProcess: laptop !== undefined };
+  let disks = new Disks(state, () => time.now());
+  let numbers = new SharedNumbers(() => time.now());
+  const quota = new FileQuota({ bytes: Math.max(MIN_FILE_BYTES, 4 * memory), entries: memory / ENTRY_BYTES });
+  const own = programs && ownImages(programs);
+  const machine = laptop && laptopImage(laptop);
+  const imageOf = (name: string): Image => machine ?? own?.(name) ?? ourImageOf(name);
+  return {
+    classifyCommand(name, command, args, { isExecuted, mounts, places, restriction, foreign } = {}) {
+      const image = imageOf(name);
+      const nature = readNature(image, command, args, mounts && ((path) => textIn(mounts(), path)), foreign);
+      const { settings, main } = image;
+      if (nature === "waits" && settings && places?.some(({ mountPath }) => `${mountPath}/`.startsWith(`${settings}/`))) return "acts";
+      if (nature === "waits" && image.writes && restriction && !mayWrite(image, restriction)) return "acts";
+      if (nature !== "none") return nature;
+      // it fails at once
+      const folders = places?.map(({ mountPath }) => mountPath);
+      return (main && !isExecuted) || lacksProgram(image, wordsOf(image, command, args), folders) ? "acts" : nature;
+    },
+    isOwn: (name) => own?.(name) !== undefined,
+    portsOf: (name) => imageOf(name).ports ?? [],
+    kindAt: (image, path) => kindAt(imageOf(image).layer, path),
+    start(config) {
+      const { address, ports } = config;
+      const own = { ...wires.at(address, (message) => ask(message, address), ports), ...(serveNames ? { serveNames } : {}) };
+      return startContainer(config, imageOf, { ...shared, work: patient(work), network: own }, { disks, quota }, numbers);
+    },
+    used: (folder) => disks.used(folder),
+    create: (source) => void folderVolume(source, disks),
+    forgetDisks() {
+      disks = new Disks(state, () => time.now());
+    },
+    forgetProcesses() {
+      numbers = new SharedNumbers(() => time.now());
+    },
+    connect: (address, port, from) => wires.connect(address, port, from),
+    dial: (address, port, from) => wires.dial(address, port, from),
+    bind: (address, hear) => wires.bind(address, hear),
+    listens: (address) => wires.listens(address),
+  };
+}

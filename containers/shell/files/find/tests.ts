@@ -1,0 +1,151 @@
+/** The tests of `find`, which have no side effects. */
+import type { Stat } from "../../../files/files.js";
+import type { Process } from "../../../program.js";
+import { zoneOf } from "../../dates.js";
+import { changedMode } from "../../modes.js";
+import { UsageError } from "../../options.js";
+import { parseDate } from "../../parse-date.js";
+import { groupsOf, idIn, isGnu, nameIn, usersOf } from "../../users.js";
+import { wildcard } from "../../wildcard.js";
+import { lastName } from "../copying.js";
+
+export interface FindEntry {
+  readonly path: string;
+  readonly stat: Stat;
+  readonly depth: number;
+  /** The path on the command line. */
+  readonly top: string;
+}
+
+type FindTest = (file: FindEntry) => boolean;
+
+/** `+5`, `-5` and `5`: more than, less than, equal. */
+function compared(text: string, option: string): (value: number) => boolean {
+  const [, sign, digits] = /^([-+]?)(\d+)$/.exec(text) ?? [];
+  if (digits === undefined) throw new UsageError(`invalid number '${text}' for ${option}`);
+  const wanted = Number(digits);
+  return (value) => (sign === "+" ? value > wanted : sign === "-" ? value < wanted : value === wanted);
+}
+
+const SIZES: Readonly<Record<string, number>> = { "": 512, b: 512, c: 1, w: 2, k: 1024, M: 1024 ** 2, G: 1024 ** 3 };
+const KINDS: Readonly<Record<string, Stat["kind"]>> = { f: "file", d: "directory", l: "link" };
+
+/** GNU rounds sizes up to whole units, so that `-1k` matches only empty files; busybox compares bytes. */
+function bySize(text: string, { files }: Process): FindTest {
+  const [, sign, digits, unit = ""] = /^([-+]?)(\d+)([bcwkMG]?)$/.exec(text) ?? [];
+  if (digits === undefined) throw new UsageError(`invalid number '${text}'`);
+  if (!isGnu(files)) {
+    const fits = compared(`${sign}${Number(digits) * SIZES[unit]}`, "-size");
+    return ({ stat }) => fits(stat.size);
+  }
+  const fits = compared(sign + digits, "-size");
+  return ({ stat }) => fits(Math.ceil(stat.size / SIZES[unit]));
+}
+
+function byRights(text: string): FindTest {
+  const mode = changedMode(text.replace(/^[-/+]/, ""), 0);
+  if (mode === undefined) throw new UsageError(`invalid mode '${text}'`);
+  if (text.startsWith("-")) return ({ stat }) => (stat.mode & mode) === mode;
+  if (/^[/+]/.test(text)) return ({ stat }) => mode === 0 || (stat.mode & mode) !== 0;
+  return ({ stat }) => (stat.mode & 0o7777) === mode;
+}
+
+type ValuedTest = (text: string, process: Process) => FindTest;
+
+const matching =
+  (textOf: (path: string) => string, ignoreCase: boolean): ValuedTest =>
+  (text) => {
+    const fits = wildcard(text, { ignoreCase });
+    return ({ path }) => fits(textOf(path));
+  };
+const counting =
+  (option: string, numberOf: (stat: Stat, process: Process) => number): ValuedTest =>
+  (text, process) => {
+    const fits = compared(text, option);
+    return ({ stat }) => fits(numberOf(stat, process));
+  };
+const wholePath = (path: string): string => path;
+
+/** Tests with a value. */
+const VALUED: Readonly<Record<string, ValuedTest>> = {
+  name: matching(lastName, false),
+  iname: matching(lastName, true),
+  path: matching(wholePath, false),
+  ipath: matching(wholePath, true),
+  type: (text) => {
+    const letters = text.split(",");
+    const wrong = letters.find((letter) => !/^[bcdflps]$/.test(letter));
+    if (wrong !== undefined) throw new UsageError(`invalid argument '${wrong}' to '-type'`);
+    const kinds = letters.map((letter) => KINDS[letter]);
+    return ({ stat }) => kinds.includes(stat.kind);
+  },
+  size: bySize,
+  perm: byRights,
+  mtime: counting("-mtime", ({ modified }, process) => Math.floor((process.now() - modified) / 86_400_000)),
+  mmin: counting("-mmin", ({ modified }, process) => Math.floor((process.now() - modified) / 60_000)),
+  links: counting("-links", ({ links }) => links),
+  inum: counting("-inum", ({ inode }) => inode),
+  newer: (text, { files }) => {
+    const { modified } = files.stat(text);
+    return ({ stat }) => stat.modified > modified;
+  },
+  newermt: (text, process) => {
+    const time = parseDate(text, process.now(), zoneOf(process.env.get("TZ")));
+    if (time === undefined) throw new UsageError(`I cannot figure out how to interpret '${text}' as a date or time`);
+    return ({ stat }) => stat.modified > time;
+  },
+  user: (text, { files }) => {
+    const uid = idIn(usersOf(files), text);
+    if (uid === undefined) throw new UsageError(`unknown user ${text}`);
+    return ({ stat }) => stat.uid === uid;
+  },
+  group: (text, { files }) => {
+    const gid = idIn(groupsOf(files), text);
+    if (gid === undefined) throw new UsageError(`unknown group ${text}`);
+    return ({ stat }) => stat.gid === gid;
+  },
+};
+const SAME: Readonly<Record<string, string>> = {
+  wholename: "path",
+  iwholename: "ipath",
+  atime: "mtime",
+  ctime: "mtime",
+  amin: "mmin",
+  cmin: "mmin",
+  uid: "user",
+  gid: "group",
+};
+
+const allowed =
+  (right: "read" | "write" | "execute") =>
+  ({ files }: Process): FindTest =>
+  ({ path }) =>
+    files.may(path, right);
+
+const PLAIN: Readonly<Record<string, (process: Process) => FindTest>> = {
+  empty:
+    ({ files }) =>
+    ({ stat, path }) =>
+      stat.kind === "directory" ? files.names(path).length === 0 : stat.kind === "file" && stat.size === 0,
+  true: () => () => true,
+  false: () => () => false,
+  executable: allowed("execute"),
+  readable: allowed("read"),
+  writable: allowed("write"),
+  nouser: ({ files }) => {
+    const users = usersOf(files);
+    return ({ stat }) => nameIn(users, stat.uid) === undefined;
+  },
+  nogroup: ({ files }) => {
+    const groups = groupsOf(files);
+    return ({ stat }) => nameIn(groups, stat.gid) === undefined;
+  },
+};
+
+/** Undefined when the word names no test. `value` is called for tests with a value. */
+export function testOf(process: Process, word: string, value: () => string): FindTest | undefined {
+  const name = word.slice(1);
+  const known = Object.hasOwn(SAME, name) ? SAME[name] : name;
+  if (Object.hasOwn(VALUED, known)) return VALUED[known](value(), process);
+  return Object.hasOwn(PLAIN, known) ? PLAIN[known](process) : undefined;
+}

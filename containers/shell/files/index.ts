@@ -1,0 +1,28 @@
+/** Commands for files and folders: each export is one, by its name. */
+export { base64 } from "./base64.js";
+export { cp } from "./cp.js";
+export { dd, fallocate, truncate } from "./dd.js";
+export { df } from "./df.js";
+export { dircolors } from "./dircolors.js";
+export { du } from "./du.js";
+export { find } from "./find.js";
+export { gunzip, gzip, zcat } from "./gzip.js";
+export { install } from "./install.js";
+export { link, unlink } from "./links.js";
+export { ln } from "./ln.js";
+export { ls } from "./ls.js";
+export { mkdir } from "./mkdir.js";
+export { mkfifo } from "./mkfifo.js";
+export { mktemp } from "./mktemp.js";
+export { mountpoint } from "./mount-point.js";
+export { mount, umount } from "./mounts.js";
+export { mv } from "./mv.js";
+export { basename, dirname, readlink, realpath, which } from "./paths.js";
+export { chgrp, chmod, chown } from "./rights.js";
+export { rm } from "./rm.js";
+export { rmdir } from "./rmdir.js";
+export { file, stat } from "./stat.js";
+export { b2sum, md5sum, sha1sum, sha224sum, sha256sum, sha384sum, sha512sum } from "./sums.js";
+export { tar } from "./tar.js";
+export { touch } from "./touch.js";
+export { tree } from "./tree.js";

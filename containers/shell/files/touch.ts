@@ -1,0 +1,30 @@
+import type { Program } from "../../program.js";
+import { each } from "../complain.js";
+import { zoneOf } from "../dates.js";
+import { readOptions, UsageError } from "../options.js";
+import { parseDate } from "../parse-date.js";
+
+/** Moves the year of `touch -t [[CC]YY]MMDDhhmm[.ss]` to the end, as for `date`. */
+const yearLast = (text: string): string => text.replace(/^((?:\d\d)?\d\d)(\d{8})(\.\d\d)?$/, "$2$1$3");
+
+export const touch: Program = async (process) => {
+  const options = readOptions(process.args, "c,no-create h,no-dereference d,date: r,reference: amt:");
+  const { files } = process;
+  if (options.rest.length === 0) throw new UsageError("missing file operand");
+  const [date, stamp, reference] = ["d", "t", "r"].map(options.value);
+  const text = date ?? (stamp === undefined ? undefined : yearLast(stamp));
+  const time =
+    reference !== undefined
+      ? files.stat(reference).modified
+      : text === undefined
+        ? process.now()
+        : parseDate(text, process.now(), zoneOf(process.env.get("TZ")));
+  if (time === undefined) throw new UsageError(`invalid date '${date ?? stamp}'`);
+  return each(process, options.rest, (path) => {
+    if (!files.kind(path)) {
+      if (options.has("c")) return;
+      files.open(path, { write: true, create: true }).close();
+    }
+    files.setTime(path, time);
+  });
+};

@@ -1,0 +1,393 @@
+/** The grammar of the shell. As commands are parsed one by one, an error in the tenth line comes after nine lines have run. */
+import { braces } from "./braces.js";
+import { wordOf } from "./scanner.js";
+import { type TestWords, testOf } from "./test-words.js";
+import { type ShellToken, ShellLexer } from "./tokens.js";
+import type { Assignment, Branch, Chain, ShellCommand, CommandList, WordPart, Pipeline, Redirection, ShellWord } from "./tree.js";
+
+const ASSIGNMENT = /^([A-Za-z_]\w*)(\+?)=/;
+const PLAIN_ASSIGNMENT = /^([A-Za-z_]\w*)()=/;
+const ELEMENT = /^([A-Za-z_]\w*)\[/;
+/** Words that end a list of commands. */
+const CLOSERS = new Set(["then", "else", "elif", "fi", "do", "done", "esac", "}"]);
+/** Commands whose arguments can be assignments. */
+const DECLARES = new Set(["export", "readonly", "local", "declare", "typeset"]);
+
+export class ShellParser extends ShellLexer {
+  /** The next line of commands; undefined at the end. Error: SyntaxFault. */
+  next(): CommandList | undefined {
+    while (this.isSign("newline")) this.advanceToken();
+    if (this.isSign("end")) return undefined;
+    const list = this.list(true);
+    if (!this.isSign("newline") && !this.isSign("end")) throw this.unexpected();
+    // the next line must not be read before this one has run
+    this.token = undefined;
+    return list;
+  }
+
+  /** The rest of the text. */
+  all(): CommandList {
+    const lists: Chain[] = [];
+    for (let list = this.next(); list; list = this.next()) lists.push(...list);
+    return lists;
+  }
+
+  protected override parse(text: string): CommandList {
+    return new ShellParser(text, this.language, this.line).all();
+  }
+
+  protected override inner(): CommandList {
+    this.token = undefined;
+    const body = this.list(false);
+    if (!this.isSign(")")) throw this.unexpected(")");
+    this.token = undefined;
+    return body;
+  }
+
+  override document(text: string): ShellWord {
+    const inner = new ShellParser(text, this.language, this.line);
+    return wordOf([{ kind: "quotes", parts: inner.parts({ end: undefined, isQuoted: true }) }]);
+  }
+
+  private list(isOneLine: boolean): CommandList {
+    const chains: Chain[] = [];
+    if (!isOneLine) this.newlines();
+    while (!this.isAtEnd()) {
+      const { from } = this.peek();
+      const chain = this.chain();
+      const isBackground = this.isSign("&");
+      const text = this.text.slice(from, this.peek().from).trim();
+      chains.push({ ...chain, isBackground, text });
+      if (isBackground || this.isSign(";")) this.token = undefined;
+      else if (!this.isSign("newline") || isOneLine) break;
+      if (!isOneLine) this.newlines();
+      if (["&", ";", "|", "&&", "||"].some((sign) => this.isSign(sign))) throw this.unexpected();
+    }
+    return chains;
+  }
+
+  /** Whether a list of commands ends here. */
+  private isAtEnd(): boolean {
+    const token = this.peek();
+    if (token.kind === "sign") return token.sign !== "(";
+    return CLOSERS.has(this.reserved() ?? "");
+  }
+
+  private chain(): Pick<Chain, "first" | "rest"> {
+    const first = this.pipeline();
+    const rest: { isAnd: boolean; pipeline: Pipeline }[] = [];
+    while (this.isSign("&&") || this.isSign("||")) {
+      const isAnd = this.isSign("&&");
+      this.token = undefined;
+      this.newlines();
+      rest.push({ isAnd, pipeline: this.pipeline() });
+    }
+    return { first, rest };
+  }
+
+  private pipeline(): Pipeline {
+    let isNegated = false;
+    const isTimed = this.accept("time");
+    while (this.accept("!")) {
+      isNegated = !isNegated;
+      if (!this.isBash && this.reserved() === "!") throw this.unexpected();
+    }
+    const commands = [this.command()];
+    while (this.isSign("|") || this.isSign("|&")) {
+      if (this.isSign("|&")) {
+        const last = commands[commands.length - 1];
+        const both: Redirection = { operator: ">&", number: 2, target: wordOf([{ kind: "text", text: "1", isQuoted: false }]) };
+        commands[commands.length - 1] = { ...last, redirections: [...last.redirections, both] };
+      }
+      this.token = undefined;
+      this.newlines();
+      commands.push(this.command());
+    }
+    return { isNegated, isTimed, commands };
+  }
+
+  private command(): ShellCommand {
+    return this.deeper(() => {
+      const { line } = this;
+      const compound = this.compound(line);
+      if (!compound) return this.simple(line);
+      const redirections = [...compound.redirections];
+      while (this.peek().kind === "redirection") redirections.push(this.redirection());
+      return { ...compound, redirections };
+    });
+  }
+
+  private compound(line: number): ShellCommand | undefined {
+    const common = { line, redirections: [] };
+    if (this.isSign("(")) {
+      const { from } = this.peek();
+      if (this.isBash && this.text[from + 1] === "(") {
+        const before = this.line;
+        this.at = from + 2;
+        this.token = undefined;
+        const expression = this.expression("))");
+        if (expression) return { kind: "number", expression, ...common };
+        this.at = from + 1;
+        this.line = before;
+      }
+      return { kind: "subshell", body: this.inner(), ...common };
+    }
+    const word = this.reserved();
+    if (word === undefined) {
+      this.refuse();
+      return undefined;
+    }
+    if (word === "[[") {
+      this.token = undefined;
+      this.isTesting = this.isBash;
+      const test = testOf(this.testWords());
+      this.isTesting = false;
+      return { kind: "test", test, ...common };
+    }
+    if (CLOSERS.has(word)) throw this.unexpected();
+    if (!["{", "if", "while", "until", "for", "case", "function"].includes(word)) return undefined;
+    this.token = undefined;
+    if (word === "{") return { kind: "group", body: this.body("}"), ...common };
+    if (word === "if") return { kind: "if", ...this.branches(), ...common };
+    if (word === "case") return { kind: "case", ...this.cases(), ...common };
+    if (word === "for") return { ...this.loop(), ...common };
+    if (word === "function") {
+      const name = this.bare();
+      if (name === undefined) throw this.fault("Bad function name");
+      this.token = undefined;
+      if (this.isSign("(")) {
+        this.token = undefined;
+        if (!this.isSign(")")) throw this.unexpected(")");
+        this.token = undefined;
+      }
+      return this.functionOf(name, line);
+    }
+    return { kind: "while", isUntil: word === "until", test: this.filled("do"), body: this.body("done"), ...common };
+  }
+
+  /** A list that must not be empty, and the word after it. */
+  private filled(end: string): CommandList {
+    const list = this.list(false);
+    if (list.length === 0) throw this.unexpected(this.isSign("end") ? end : undefined);
+    this.expect(end);
+    return list;
+  }
+
+  private body(end: string): CommandList {
+    return this.filled(end);
+  }
+
+  private branches() {
+    const branches = [{ test: this.filled("then"), body: this.list(false) }];
+    while (this.accept("elif")) branches.push({ test: this.filled("then"), body: this.list(false) });
+    if (branches.some(({ body }) => body.length === 0)) throw this.unexpected();
+    const otherwise = this.accept("else") ? this.filled("fi") : undefined;
+    if (!otherwise) this.expect("fi");
+    return { branches, otherwise };
+  }
+
+  private loop() {
+    if (this.isBash && this.isSign("(") && this.text[this.peek().from + 1] === "(") {
+      this.at = this.peek().from + 2;
+      this.token = undefined;
+      const [start, test] = [this.expression(";"), this.expression(";")];
+      const step = this.expression("))");
+      if (!start || !test || !step) throw this.fault("Bad for loop");
+      return { kind: "count", expressions: [start, test, step], body: this.doGroup() } as const;
+    }
+    const name = this.bare();
+    if (name === undefined || !/^[A-Za-z_]\w*$/.test(name)) throw this.fault("Bad for loop variable");
+    this.token = undefined;
+    this.newlines();
+    let words: ShellWord[] | undefined;
+    let text: string | undefined;
+    if (this.accept("in")) {
+      words = [];
+      const { from } = this.peek();
+      for (let token = this.peek(); token.kind === "word"; token = this.peek()) {
+        words.push(...this.spread(token.word));
+        this.token = undefined;
+      }
+      text = this.text.slice(from, this.peek().from).trim();
+      if (!this.isSign(";") && !this.isSign("newline")) throw this.unexpected();
+    }
+    return { kind: "for", name, words, text, body: this.doGroup() } as const;
+  }
+
+  private doGroup(): CommandList {
+    if (this.isSign(";")) this.token = undefined;
+    this.newlines();
+    if (this.accept("{")) return this.body("}");
+    this.expect("do");
+    return this.body("done");
+  }
+
+  private cases() {
+    const token = this.advanceToken();
+    if (token.kind !== "word") throw this.unexpected();
+    const text = this.text.slice(token.from, this.at);
+    this.newlines();
+    this.expect("in");
+    this.newlines();
+    const branches: Branch[] = [];
+    while (!this.accept("esac")) {
+      if (this.isSign("(")) this.token = undefined;
+      const patterns: ShellWord[] = [];
+      do {
+        if (patterns.length > 0) this.token = undefined;
+        const pattern = this.peek();
+        if (pattern.kind !== "word") throw this.unexpected();
+        patterns.push(pattern.word);
+        this.token = undefined;
+      } while (this.isSign("|"));
+      if (!this.isSign(")")) throw this.unexpected(")");
+      this.token = undefined;
+      const body = this.list(false);
+      const end = [";;", ";&", ";;&"].find((sign) => this.isSign(sign));
+      if (end !== undefined) this.token = undefined;
+      else if (this.reserved() !== "esac") throw this.unexpected(";;");
+      branches.push({ patterns, body, end: end ?? ";;" });
+      this.newlines();
+    }
+    return { word: token.word, text, branches };
+  }
+
+  private functionOf(name: string, line: number): ShellCommand {
+    this.newlines();
+    const { from } = this.peek();
+    const body = this.command();
+    const text = this.text.slice(from, this.peek().from).trim();
+    return { kind: "function", name, body, text, line, redirections: [] };
+  }
+
+  private simple(line: number): ShellCommand {
+    const assignments: Assignment[] = [];
+    const words: ShellWord[] = [];
+    const redirections: Redirection[] = [];
+    for (;;) {
+      const token = this.peek();
+      if (token.kind === "redirection") {
+        redirections.push(this.redirection());
+        continue;
+      }
+      if (token.kind === "sign") {
+        if (token.sign === "(" && words.length === 1 && assignments.length === 0 && redirections.length === 0) return this.declared(words[0], line);
+        break;
+      }
+      if (words.length === 0 && this.replaceAlias(token)) continue;
+      const declares = words.length > 0 && DECLARES.has(words[0].plain ?? "");
+      const assignment = words.length === 0 || declares ? this.assignment(token.word) : undefined;
+      this.token = undefined;
+      if (!assignment) words.push(...this.spread(token.word));
+      else if (words.length === 0) assignments.push(assignment);
+      else words.push({ ...token.word, assignment });
+    }
+    if (assignments.length + words.length + redirections.length === 0) throw this.unexpected();
+    return { kind: "simple", assignments, words, redirections, line };
+  }
+
+  /** `name() …` */
+  private declared(word: ShellWord, line: number): ShellCommand {
+    if (word.plain === undefined) throw this.fault("Bad function name");
+    this.token = undefined;
+    if (!this.isSign(")")) throw this.unexpected(")");
+    this.token = undefined;
+    return this.functionOf(word.plain, line);
+  }
+
+  private readonly replaced = new Set<string>();
+
+  private replaceAlias(token: ShellToken): boolean {
+    const { aliases } = this.language;
+    const bare = aliases?.size ? this.bare(token) : undefined;
+    const text = bare === undefined ? undefined : aliases?.get(bare);
+    // an alias does not apply again in its own text
+    const place = `${token.from} ${bare}`;
+    if (text === undefined || this.replaced.has(place)) return false;
+    this.replaced.add(place);
+    this.text = this.text.slice(0, token.from) + text + this.text.slice(this.at);
+    this.at = token.from;
+    this.token = undefined;
+    return true;
+  }
+
+  private spread(word: ShellWord): readonly ShellWord[] {
+    return this.isBash ? braces(word) : [word];
+  }
+
+  /** `name=value`, `name+=value`, `name[index]=value`, `name=(…)` */
+  private assignment(word: ShellWord): Assignment | undefined {
+    const [first, ...rest] = word.parts;
+    if (first?.kind !== "text" || first.isQuoted) return undefined;
+    const [head, name, plus] = (this.isBash ? ASSIGNMENT : PLAIN_ASSIGNMENT).exec(first.text) ?? [];
+    if (head === undefined) return this.isBash ? this.elementOf(word.parts, ELEMENT.exec(first.text)?.[1]) : undefined;
+    const left = first.text.slice(head.length);
+    const parts: WordPart[] = left === "" ? rest : [{ ...first, text: left }, ...rest];
+    const items = this.isBash && parts.length === 0 && this.text[this.at] === "(" ? this.items() : undefined;
+    return { name, isAdded: plus === "+", value: wordOf(parts), ...(items ? { items } : {}) };
+  }
+
+  private elementOf(parts: readonly WordPart[], name: string | undefined): Assignment | undefined {
+    if (name === undefined) return undefined;
+    const index: WordPart[] = [];
+    for (const [i, part] of parts.entries()) {
+      const text = part.kind === "text" && !part.isQuoted ? (i === 0 ? part.text.slice(name.length + 1) : part.text) : undefined;
+      const [, before, plus, after] = (text !== undefined && /^(.*?)\](\+?)=(.*)$/s.exec(text)) || [];
+      if (before === undefined) {
+        index.push(text === undefined ? part : { kind: "text", text, isQuoted: true });
+        continue;
+      }
+      if (before !== "") index.push({ kind: "text", text: before, isQuoted: true });
+      const value: WordPart[] = after === "" ? [] : [{ kind: "text", text: after, isQuoted: false }];
+      return { name, index: wordOf(index), isAdded: plus === "+", value: wordOf([...value, ...parts.slice(i + 1)]) };
+    }
+    return undefined;
+  }
+
+  private items(): readonly ShellWord[] {
+    this.token = undefined;
+    this.at++;
+    const items: ShellWord[] = [];
+    for (;;) {
+      this.newlines();
+      const token = this.advanceToken();
+      if (token.kind === "sign" && token.sign === ")") return items;
+      if (token.kind !== "word") {
+        this.token = token;
+        throw this.unexpected(")");
+      }
+      items.push(...this.spread(token.word));
+    }
+  }
+
+  private redirection(): Redirection {
+    const { operator, number, variable } = this.advanceToken() as ShellToken & { kind: "redirection" };
+    const token = this.peek();
+    if (token.kind !== "word") throw this.unexpected();
+    this.token = undefined;
+    const redirection: Redirection = { operator: operator === "<<-" ? "<<" : operator, number, variable, target: token.word };
+    if (operator === "<<" || operator === "<<-") this.awaited.push({ redirection, isIndented: operator === "<<-" });
+    return redirection;
+  }
+
+  /** The interface through which `[[ ]]` reads its words. */
+  private testWords(): TestWords {
+    return {
+      peek: () => {
+        this.newlines();
+        const token = this.peek();
+        if (token.kind === "word") return token.word;
+        if (token.kind === "redirection" && (token.operator === "<" || token.operator === ">")) return token.operator;
+        if (token.kind === "sign" && token.sign !== "end") return token.sign;
+        throw this.unexpected("]]");
+      },
+      take: () => void this.advanceToken(),
+      regular: () => {
+        this.token = undefined;
+        this.blanks();
+        return this.word(true);
+      },
+      fault: () => this.unexpected(),
+    };
+  }
+}

@@ -1,0 +1,41 @@
+/** `/dev/tcp/HOST/PORT` and `/dev/udp/HOST/PORT`, which bash opens as connections. */
+import { SystemError } from "../../errors.js";
+import { type Descriptor, held } from "../../kernel/descriptor.js";
+import { sinkOf, sourceOf } from "../../kernel/node-streams.js";
+import { dialHost, NameError, Unreachable } from "../system/connection.js";
+import { call } from "../system/datagrams.js";
+import { addressesOf } from "../system/dns/resolver.js";
+import { ShellError } from "./errors.js";
+import type { Shell } from "./shell.js";
+
+const SOCKET = /^\/dev\/(tcp|udp)\/([^/]+)\/(\d+)$/;
+
+export const isSocket = ({ isBash }: Shell, path: string): boolean => isBash && SOCKET.test(path);
+
+/** Error: ShellError. */
+export async function openSocket(shell: Shell, path: string): Promise<Descriptor> {
+  const [, protocol, host, port] = SOCKET.exec(path) ?? [];
+  try {
+    const stream = protocol === "tcp" ? (await dialHost(shell.process, host, Number(port))).stream : await datagrams(shell, host, Number(port));
+    stream.on("error", () => {});
+    const close = (): void => {
+      stream.end();
+      stream.resume();
+    };
+    return { source: sourceOf(stream), sink: sinkOf(stream), ...held(close) };
+  } catch (error) {
+    if (error instanceof NameError) {
+      await shell.say(`${host}: Name or service not known`);
+      throw new ShellError(`${path}: Invalid argument`, 1);
+    }
+    if (!(error instanceof Unreachable || error instanceof SystemError)) throw error;
+    await shell.print(`${shell.name}: connect: ${error.message}\n`);
+    throw new ShellError(`${path}: ${error.message}`, 1);
+  }
+}
+
+async function datagrams({ process }: Shell, host: string, port: number): Promise<ReturnType<typeof call>> {
+  const [address] = await addressesOf(process, host);
+  if (address === undefined) throw new NameError(host);
+  return call(process, address, port);
+}

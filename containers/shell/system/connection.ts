@@ -1,0 +1,91 @@
+/** Connections from programs to ports of pods. */
+import type { Duplex } from "node:stream";
+import { SystemError } from "../../errors.js";
+import { sinkOf, sourceOf } from "../../kernel/node-streams.js";
+import type { Process, ProgramInput, ProgramOutput } from "../../program.js";
+import { readerOf, writerOf } from "../streams.js";
+import { addressesOf } from "./dns/resolver.js";
+
+export interface ClientConnection {
+  readonly address: string;
+  readonly input: ProgramInput;
+  readonly output: ProgramOutput;
+  readonly stream: Duplex;
+  /** Ends the sending direction. */
+  end(): void;
+}
+
+/** The host has no address. */
+export class NameError extends Error {}
+/** No address of the host accepts the connection. */
+export class Unreachable extends Error {
+  constructor(
+    readonly address: string,
+    cause: SystemError,
+  ) {
+    super(cause.message, { cause });
+  }
+}
+/** A step has taken too long. */
+export class Late extends Error {}
+
+/** The result of `work`, if it comes in time. Error: Late. */
+export async function withTimeout<T>(process: Process, ms: number | undefined, work: Promise<T>): Promise<T> {
+  if (ms === undefined) return work;
+  const late = process.sleep(ms).then(() => {
+    throw new Late();
+  });
+  return Promise.race([work, late]);
+}
+
+export function connected(process: Process, stream: Duplex, address: string): ClientConnection {
+  // the program's reads and writes report the error
+  stream.on("error", () => {});
+  return {
+    address,
+    stream,
+    input: readerOf(process, sourceOf(stream)),
+    output: writerOf(process, sinkOf(stream), "ECONNRESET"),
+    end: () => void stream.end(),
+  };
+}
+
+/** How long Linux waits for an answer to a connection attempt. Source: tcp_syn_retries in the kernel's ip-sysctl. */
+const UNANSWERED_MS = 131_000;
+
+/** Errors: SystemError ECONNREFUSED, EHOSTUNREACH, ETIMEDOUT. */
+export async function dial(process: Process, address: string, port: number): Promise<Duplex> {
+  try {
+    return await process.until(process.machine.network.connect(address, port));
+  } catch (error) {
+    if (error instanceof SystemError && error.code === "ETIMEDOUT") await process.sleep(UNANSWERED_MS);
+    throw error;
+  }
+}
+
+interface DialResult {
+  readonly stream: Duplex;
+  readonly address: string;
+}
+
+/** Connects to the first address of a host that answers. Errors: NameError, Unreachable. */
+export async function dialHost(process: Process, host: string, port: number, told = async (_: string): Promise<void> => {}): Promise<DialResult> {
+  const addresses = await addressesOf(process, host.replace(/^\[(.*)\]$/, "$1"));
+  if (addresses.length === 0) throw new NameError(host);
+  let problem: Unreachable | undefined;
+  for (const address of addresses)
+    try {
+      await told(address);
+      return { stream: await dial(process, address, port), address };
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      problem = new Unreachable(address, error);
+    }
+  throw problem;
+}
+
+/** The same, with the streams of a program. */
+export async function connect(...place: Parameters<typeof dialHost>): Promise<ClientConnection> {
+  const { stream, address } = await dialHost(...place);
+  return connected(place[0], stream, address);
+}

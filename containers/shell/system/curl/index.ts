@@ -1,0 +1,205 @@
+import { SystemError } from "../../../errors.js";
+import { TlsError } from "../../../kernel/secure.js";
+import type { ProgramOutput, Process, Program } from "../../../program.js";
+import { lastName } from "../../files/copying.js";
+import type { CommandOptions } from "../../options.js";
+import { outputOf } from "../../streams.js";
+import { Late, NameError, Unreachable, withTimeout } from "../connection.js";
+import { type HttpRequest, ask, HttpProtocolError, portOf, type HttpResponse } from "../http.js";
+import { durationOf } from "../sleep.js";
+import { CurlError, questionOf, readCurl } from "./options.js";
+import { type Transfer, writeOut } from "./write-out.js";
+
+const MOST_REDIRECTS = 50;
+/** The exit codes for which `--retry` tries again: no name, no connection, no answer in time. */
+const AGAIN: ReadonlySet<number> = new Set([6, 7, 28]);
+
+const UNTRUSTED = `
+More details here: https://curl.se/docs/sslcerts.html
+
+curl failed to verify the legitimacy of the server and therefore could not
+establish a secure connection to it. To learn more about this situation and
+how to fix it, please visit the webpage mentioned above.`;
+
+/** Source: curl's lib/vtls/openssl.c. */
+function doubtOf({ doubt, message }: TlsError, host: string): CurlError {
+  if (doubt === undefined) return new CurlError(35, `TLS connect error: ${message}`);
+  if (doubt === "chain") return new CurlError(60, `SSL certificate problem: ${message}${UNTRUSTED}`);
+  const what = /^[\d.]+$/.test(host) ? "ipv4 address" : host.startsWith("[") ? "ipv6 address" : "host name";
+  return new CurlError(60, `SSL: no alternative certificate subject name matches target ${what} '${host}'${UNTRUSTED}`);
+}
+
+/** The step that has timed out, in curl's words. */
+type CurlStage = "Resolving" | "Connection" | "Operation";
+
+function failureOf(error: unknown, { url }: HttpRequest, stage: CurlStage, ms: number): CurlError | undefined {
+  if (error instanceof CurlError) return error;
+  if (error instanceof NameError) return new CurlError(6, `Could not resolve host: ${error.message}`);
+  if (error instanceof Unreachable) {
+    const isLate = error.cause instanceof SystemError && error.cause.code === "ETIMEDOUT";
+    return new CurlError(isLate ? 28 : 7, `Failed to connect to ${url.hostname} port ${portOf(url)} after ${ms} ms: Couldn't connect to server`);
+  }
+  if (error instanceof Late) return new CurlError(28, `${stage} timed out after ${ms} milliseconds${stage === "Operation" ? " with 0 bytes received" : ""}`);
+  if (error instanceof TlsError) return doubtOf(error, url.hostname);
+  if (error instanceof HttpProtocolError) return new CurlError(1, "Received HTTP/0.9 when not allowed");
+  return error instanceof SystemError && error.code === "ECONNRESET" ? new CurlError(52, "Empty reply from server") : undefined;
+}
+
+/** The request for the target of a redirect: most redirects turn a POST into a GET. */
+function redirected(question: HttpRequest, { status }: HttpResponse, location: string, isFixed: boolean): HttpRequest {
+  const url = new URL(location, question.url);
+  const isPlain = question.method === "POST" && status <= 303 && !isFixed;
+  const headers = question.headers
+    .map(([name, value]) => [name, name === "Host" ? url.host : value] as const)
+    .filter(([name]) => !(isPlain && name.startsWith("Content-")) && !(name === "Authorization" && url.host !== question.url.host));
+  return { ...question, method: isPlain ? "GET" : question.method, url, headers, ...(isPlain ? { body: undefined } : {}) };
+}
+
+const head = ({ version, status, reason, headers }: HttpResponse): readonly string[] => [
+  `HTTP/${version} ${status} ${reason}`,
+  ...headers.map((pair) => pair.join(": ")),
+  "",
+];
+
+class Curl {
+  redirects = 0;
+  size = 0;
+  reply: HttpResponse | undefined;
+  path: string | undefined;
+  stage: CurlStage = "Resolving";
+
+  constructor(
+    private readonly process: Process,
+    private readonly options: CommandOptions,
+    public question: HttpRequest,
+  ) {}
+
+  private async verbose(mark: string, lines: readonly string[]): Promise<void> {
+    if (this.options.has("v")) await this.process.stderr.write(lines.map((line) => `${mark} ${line}\n`).join(""));
+  }
+
+  private async send(): Promise<HttpResponse> {
+    const { url, method, headers } = this.question;
+    if (!/^https?:$/.test(url.protocol)) throw new CurlError(1, `Protocol "${url.protocol.slice(0, -1)}" not supported`);
+    const told = (address: string): Promise<void> => {
+      this.stage = "Connection";
+      return this.verbose("*", [`  Trying ${address}:${portOf(url)}...`]);
+    };
+    const reply = await ask(this.process, this.question, told, () => {
+      this.stage = "Operation";
+    });
+    await this.verbose("*", [`Connected to ${url.hostname} (${reply.address}) port ${portOf(url)}`]);
+    await this.verbose(">", [`${method} ${url.pathname}${url.search} HTTP/1.1`, ...headers.map((pair) => pair.join(": ")), ""]);
+    await this.verbose("<", head(reply));
+    return reply;
+  }
+
+  private output(): ProgramOutput & { close(): void } {
+    const { options, question, process } = this;
+    this.path = options.value("o") ?? (options.has("O") ? lastName(question.url.pathname) : undefined);
+    return outputOf(process, this.path ?? "-");
+  }
+
+  /** Sends the request, follows redirects and writes the answer. Errors: Failure, and those of the network. */
+  async transfer(): Promise<void> {
+    const { options, process } = this;
+    const output = this.output();
+    try {
+      for (;;) {
+        const reply = await this.send();
+        this.reply = reply;
+        const location = reply.status >= 300 && reply.status < 400 ? reply.header("location") : undefined;
+        if (options.has("i") || options.has("I"))
+          await output.write(
+            head(reply)
+              .map((line) => `${line}\r\n`)
+              .join(""),
+          );
+        if (location === undefined || !options.has("L")) break;
+        if (++this.redirects > MOST_REDIRECTS) throw new CurlError(47, `Maximum (${MOST_REDIRECTS}) redirects followed`);
+        this.question = redirected(this.question, reply, location, options.has("X"));
+      }
+      const { status, body } = this.reply;
+      const isError = status >= 400 && (options.has("f") || options.has("fail-with-body"));
+      if (!(isError && options.has("f")))
+        for await (const bytes of body) {
+          await output.write(bytes);
+          this.size += bytes.length;
+        }
+      if (isError) throw new CurlError(22, `The requested URL returned error: ${status}`);
+    } finally {
+      if (this.path !== undefined) output.close();
+      await process.turn();
+    }
+  }
+}
+
+/** curl's progress table, for an output that is no terminal. */
+function meter(size: number): string {
+  const text = String(size).padStart(5);
+  return [
+    "  % Total    % Received % Xferd  Average Speed   Time    Time     Time  Current",
+    "                                 Dload  Upload   Total   Spent    Left  Speed",
+    `100 ${text}  100 ${text}    0     0  ${text}      0 --:--:-- --:--:-- --:--:-- ${text}`,
+    "",
+  ].join("\n");
+}
+
+const explain = (process: Process, { code, message }: CurlError): Promise<void> => process.stderr.write(`curl: (${code}) ${message}\n`);
+
+async function get(process: Process, options: CommandOptions, question: HttpRequest): Promise<number> {
+  const curl = new Curl(process, options, question);
+  const from = process.now();
+  const limit = options.value("m") ?? options.value("connect-timeout");
+  const ms = limit === undefined ? undefined : durationOf(limit);
+  let failure: CurlError | undefined;
+  try {
+    await withTimeout(process, ms, curl.transfer());
+  } catch (error) {
+    failure = failureOf(error, curl.question, curl.stage, process.now() - from);
+    if (!failure) throw error;
+  }
+  const { path, size } = curl;
+  const isShown = process.descriptors.get(1)?.terminal === undefined || path !== undefined;
+  if (!options.has("s") && isShown && !failure) await process.stderr.write(meter(size));
+  if (failure && (!options.has("s") || options.has("S"))) await explain(process, failure);
+  const code = failure?.code ?? 0;
+  const format = options.value("w");
+  if (format === undefined) return code;
+  const { reply, redirects } = curl;
+  const { url, method } = curl.question;
+  const seconds = (process.now() - from) / 1000;
+  const transfer: Transfer = { url, method, reply, size, sent: question.body?.length ?? 0, redirects, seconds, code, error: failure?.message ?? "", path };
+  await process.stdout.write(writeOut(format, transfer));
+  return code;
+}
+
+/** The pause doubles up to ten minutes, unless `--retry-delay` sets it. Source: curl's src/tool_operate.c retrycheck. */
+async function getWithRetries(process: Process, options: CommandOptions, question: HttpRequest): Promise<number> {
+  const [tries, delay, seconds] = ["retry", "retry-delay", "retry-max-time"].map((name) => Number(options.value(name) ?? 0));
+  const until = seconds > 0 ? process.now() + seconds * 1000 : Number.POSITIVE_INFINITY;
+  for (let i = 0; ; i++) {
+    const code = await get(process, options, question);
+    const isWorthIt = options.has("retry-all-errors") ? code !== 0 : AGAIN.has(code);
+    if (!isWorthIt || !(i < tries) || process.now() >= until) return code;
+    await process.sleep(1000 * (delay || Math.min(2 ** i, 600)));
+  }
+}
+
+export const curl: Program = async (process) => {
+  const options = readCurl(process.args);
+  const urls = [...options.values("url"), ...options.rest];
+  if (urls.length === 0) {
+    await process.stderr.write("curl: (2) no URL specified\n");
+    return 2;
+  }
+  let code = 0;
+  try {
+    for (const url of urls) code = await getWithRetries(process, options, await questionOf(process, options, url));
+    return code;
+  } catch (error) {
+    if (!(error instanceof CurlError)) throw error;
+    await explain(process, error);
+    return error.code;
+  }
+};

@@ -1,0 +1,39 @@
+import { SystemError } from "../../errors.js";
+import { printing } from "../complain.js";
+import { strftime, UTC, zoneOf } from "../dates.js";
+import { CommandError, readOptions, UsageError } from "../options.js";
+import { parseDate } from "../parse-date.js";
+
+const ISO: Readonly<Record<string, string>> = {
+  "": "%Y-%m-%d",
+  date: "%Y-%m-%d",
+  hours: "%Y-%m-%dT%H%:z",
+  minutes: "%Y-%m-%dT%H:%M%:z",
+  seconds: "%Y-%m-%dT%H:%M:%S%:z",
+  ns: "%Y-%m-%dT%H:%M:%S,%N%:z",
+};
+
+export const date = printing((process) => {
+  const options = readOptions(process.args, "u,utc,universal R,rfc-2822,rfc-email d,date: r,reference: s,set: I,iso-8601:: --rfc-3339: D:");
+  const { files, env } = process;
+  const zone = options.has("u") ? UTC : zoneOf(env.get("TZ"));
+  const [text, reference] = [options.value("d"), options.value("r")];
+  const [format = "+%a %b %e %H:%M:%S %Z %Y", ...others] = options.rest;
+  if (options.has("s") || !format.startsWith("+")) throw new CommandError("can't set date: Operation not permitted");
+  if (others.length > 0) throw new UsageError(`extra operand '${others[0]}'`);
+  if (reference !== undefined && !files.kind(reference)) throw new UsageError(`can't stat '${reference}': ${new SystemError("ENOENT").message}`);
+  const ms = reference !== undefined ? files.stat(reference).modified : text === undefined ? process.now() : parseDate(text, process.now(), zone);
+  if (ms === undefined) throw new UsageError(`invalid date '${text}'`);
+  const iso = options.value("I");
+  if (iso !== undefined && !Object.hasOwn(ISO, iso)) throw new UsageError(`invalid argument '${iso}' to '-I'`);
+  const rfc = options.value("rfc-3339");
+  const wanted =
+    rfc !== undefined
+      ? (ISO[rfc] ?? ISO.seconds).replace("T", " ").replace(",", ".")
+      : iso !== undefined
+        ? ISO[iso]
+        : options.has("R")
+          ? "%a, %d %b %Y %H:%M:%S %z"
+          : format.slice(1);
+  return `${strftime(wanted, ms, zone)}\n`;
+});

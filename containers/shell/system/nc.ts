@@ -1,0 +1,167 @@
+/** Connects standard streams with a port. */
+import type { Duplex } from "node:stream";
+import { SystemError } from "../../errors.js";
+import { reading, writing } from "../../kernel/descriptor.js";
+import { sinkOf, sourceOf } from "../../kernel/node-streams.js";
+import type { Process, Program } from "../../program.js";
+import { complain } from "../complain.js";
+import { type CommandOptions, readOptions, UsageError } from "../options.js";
+import { chunksOf } from "../streams.js";
+import { type ClientConnection, connect, connected, Late, NameError, Unreachable, withTimeout } from "./connection.js";
+import { answer, call } from "./datagrams.js";
+import { addressesOf } from "./dns/resolver.js";
+import { durationOf } from "./sleep.js";
+
+/** Sends standard input and prints what comes, until the other side has finished or was silent for `limit`. `sent` is called after standard input. */
+export async function exchange(process: Process, { input, output }: ClientConnection, limit: number | undefined, sent: () => void): Promise<void> {
+  const sending = (async () => {
+    for await (const bytes of chunksOf(process.stdin)) await output.write(bytes);
+    sent();
+  })();
+  // the other side may close the connection before standard input ends
+  sending.catch(() => {});
+  try {
+    for (let bytes = await withTimeout(process, limit, input.read()); bytes; bytes = await withTimeout(process, limit, input.read()))
+      await process.stdout.write(bytes);
+  } catch (error) {
+    if (!(error instanceof Late)) throw error;
+  }
+}
+
+async function talk(process: Process, connection: ClientConnection, limit?: number): Promise<void> {
+  await exchange(process, connection, limit, connection.end);
+  connection.end();
+}
+
+/** Over UDP, neither side can signal its end. */
+async function callByDatagrams(process: Process, options: CommandOptions, host: string, port: number, command: readonly string[]): Promise<number> {
+  const [address] = await addressesOf(process, host);
+  if (address === undefined) {
+    await complain(process, `bad address '${host}'`);
+    return 1;
+  }
+  const stream = call(process, address, port);
+  const connection = connected(process, stream, address);
+  const limit = options.value("w");
+  try {
+    if (options.has("v")) await process.stderr.write(`${host} (${address}:${port}) open\n`);
+    if (!options.has("z"))
+      await (command.length > 0 ? serve(process, connection, command) : talk(process, connection, limit === undefined ? undefined : durationOf(limit)));
+    return 0;
+  } finally {
+    stream.destroy();
+  }
+}
+
+/** Runs a program with the connection as its standard streams. */
+async function serve(process: Process, connection: ClientConnection, args: readonly string[]): Promise<void> {
+  const descriptors = new Map([...process.descriptors, [0, reading(sourceOf(connection.stream))], [1, writing(sinkOf(connection.stream))]]);
+  await process.until(process.run({ args, descriptors }).exited);
+  connection.end();
+}
+
+export async function listen(
+  process: Process,
+  options: CommandOptions,
+  port: number,
+  command: readonly string[] = [],
+  text = `listening on [::]:${port} ...`,
+): Promise<number> {
+  if (options.has("u")) {
+    const stream = await answer(process, port);
+    try {
+      const connection = connected(process, stream, "");
+      await (command.length > 0 ? serve(process, connection, command) : talk(process, connection));
+      return 0;
+    } finally {
+      stream.destroy();
+    }
+  }
+  const waiting: Duplex[] = [];
+  let tell = (): void => {};
+  const stop = process.machine.network.listen(port, (stream) => {
+    waiting.push(stream);
+    tell();
+  });
+  if (options.has("v")) await process.stderr.write(`${text}\n`);
+  try {
+    do {
+      if (waiting.length === 0)
+        await process.until(
+          new Promise<void>((resolve) => {
+            tell = resolve;
+          }),
+        );
+      const connection = connected(process, waiting.shift() as Duplex, "");
+      await (command.length > 0 ? serve(process, connection, command) : talk(process, connection));
+    } while (options.has("k") || options.values("l").length > 1);
+    return 0;
+  } finally {
+    stop();
+  }
+}
+
+async function connectTo(process: Process, options: CommandOptions, host: string, port: number, command: readonly string[]): Promise<number> {
+  const limit = options.value("w");
+  try {
+    const connection = await withTimeout(process, limit === undefined ? undefined : durationOf(limit), connect(process, host, port));
+    if (options.has("v")) await process.stderr.write(`${host} (${connection.address}:${port}) open\n`);
+    if (options.has("z")) connection.end();
+    else await (command.length > 0 ? serve(process, connection, command) : talk(process, connection));
+    return 0;
+  } catch (error) {
+    const text =
+      error instanceof NameError
+        ? `bad address '${host}'`
+        : error instanceof Unreachable
+          ? `${host} (${error.address}:${port}): ${error.message}`
+          : error instanceof Late
+            ? "timed out"
+            : error instanceof SystemError
+              ? error.message
+              : undefined;
+    if (text === undefined) throw error;
+    // a port scan prints closed ports only with `-v`
+    if (!options.has("z") || options.has("v")) await complain(process, text);
+    return 1;
+  }
+}
+
+export const portIn = (text: string | undefined): number => {
+  const port = Number(text);
+  if (!Number.isInteger(port) || port < 1 || port > 65_535) throw new UsageError(`bad port '${text ?? ""}'`);
+  return port;
+};
+
+export const nc: Program = async (process) => {
+  const at = process.args.indexOf("-e");
+  const command = at < 0 ? [] : process.args.slice(at + 1);
+  const options = readOptions(at < 0 ? process.args : process.args.slice(0, at), "lp:w:vzknuNi:s:q:4");
+  const [host, ...ports] = options.rest;
+  if (options.has("l")) return listen(process, options, portIn(options.value("p") ?? ports[0] ?? host), command);
+  if (host === undefined || ports.length === 0) throw new UsageError("usage: nc [-lvz] [-w SEC] HOST PORT");
+  let code = 1;
+  for (const text of ports) {
+    const [first, last = first] = text.split("-");
+    for (let port = portIn(first); port <= portIn(last); port++)
+      code = Math.min(code, await (options.has("u") ? callByDatagrams : connectTo)(process, options, host, port, command));
+  }
+  return code;
+};
+
+export const telnet: Program = async (process) => {
+  const [host, port = "23"] = process.args.slice(1).filter((word) => !word.startsWith("-"));
+  if (host === undefined) throw new UsageError("usage: telnet HOST [PORT]");
+  try {
+    const connection = await connect(process, host, portIn(port));
+    await process.stdout.write(`Connected to ${host}\n\n`);
+    await talk(process, connection);
+    await process.stdout.write("Connection closed by foreign host\n");
+    return 1;
+  } catch (error) {
+    if (error instanceof NameError) await complain(process, `bad address '${host}'`);
+    else if (error instanceof Unreachable) await complain(process, `can't connect to remote host (${error.address}): ${error.message}`);
+    else throw error;
+    return 1;
+  }
+};

@@ -1,0 +1,119 @@
+/** `watch`: runs a command again and again, and shows its latest output. */
+import type { WindowSize } from "../../container.js";
+import { type ByteSource, NULL } from "../../kernel/descriptor.js";
+import { pipe } from "../../kernel/pipe.js";
+import type { Child, Process, Program } from "../../program.js";
+import { strftime, zoneOf } from "../dates.js";
+import { decode } from "../language/bytes.js";
+import { readOptions, UsageError } from "../options.js";
+import { chunksOf, readerOf } from "../streams.js";
+import { type FullScreen, type Picture, runFullScreen, terminalIn } from "../terminal/full-screen.js";
+import { fitting, textWidth } from "../terminal/width.js";
+import { rowOf } from "../text/editors/characters.js";
+import { isGnu } from "../users.js";
+import { durationOf } from "./sleep.js";
+
+/** More does not fit on a screen. */
+const MOST_OUTPUT = 1024 * 1024;
+const TAB = 8;
+
+class WatchScreen implements FullScreen {
+  status: number | undefined;
+  private lines: readonly string[] = [];
+  private before: readonly string[] | undefined;
+  private date = "";
+  private draw = (): void => {};
+
+  /** `marks`: what has changed since the last time is shown in reverse colours. */
+  constructor(
+    private readonly title: string | undefined,
+    private readonly marks: boolean,
+  ) {}
+
+  attach(draw: () => void): void {
+    this.draw = draw;
+  }
+
+  show(text: string, date: string): void {
+    if (this.lines.length > 0) this.before = this.lines;
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: colours
+    this.lines = text.replace(/\x1b\[[\d;]*[A-Za-z]|\r/g, "").split("\n");
+    this.date = date;
+    this.draw();
+  }
+
+  press(key: string): void {
+    if (key === "q" || key === "^C") this.status = 0;
+  }
+
+  picture({ columns, rows }: WindowSize): Picture {
+    const head = this.title === undefined ? [] : [this.titleIn(columns, this.title), ""];
+    const shown = this.lines.slice(0, rows - head.length).map((line, i) => {
+      const old = this.before?.[i] ?? "";
+      const isMarked = this.marks && this.before ? (column: number): boolean => column < line.length && line[column] !== old[column] : undefined;
+      return rowOf(line, { from: 0, width: columns, tab: TAB, ...(isMarked ? { isMarked } : {}) });
+    });
+    return { rows: [...head, ...shown], cursor: [rows - 1, columns - 1] };
+  }
+
+  private titleIn(columns: number, title: string): string {
+    const room = columns - textWidth(this.date);
+    const left = textWidth(title) < room ? title : `${fitting(title, Math.max(0, room - 4))}...`;
+    return room < 10 ? fitting(title, columns) : `${left}${" ".repeat(Math.max(1, room - textWidth(left)))}${this.date}`;
+  }
+}
+
+/** What the command has printed. */
+async function outputOf(process: Process, line: string, begin: (child: Child) => void): Promise<string> {
+  const { reader, writer } = pipe();
+  reader.hold();
+  const child = process.run({ args: ["sh", "-c", line], leads: true, descriptors: new Map([NULL, writer, writer].entries()) });
+  begin(child);
+  try {
+    const chunks: Uint8Array[] = [];
+    let size = 0;
+    for await (const bytes of chunksOf(readerOf(process, reader.source as ByteSource))) {
+      chunks.push(bytes);
+      size += bytes.length;
+      if (size > MOST_OUTPUT) break;
+    }
+    return decode(Buffer.concat(chunks));
+  } finally {
+    reader.release();
+  }
+}
+
+export const watch: Program = async (process) => {
+  const options = readOptions(process.args, "+ n,interval: t,no-title d,differences:: c,color b,beep x,exec");
+  if (options.rest.length === 0) throw new UsageError("missing operand");
+  const ms = durationOf(options.value("n") ?? "2");
+  const line = options.rest.join(" ");
+  const title = options.has("t") ? undefined : `Every ${(ms / 1000).toFixed(1)}s: ${line}`;
+  const terminal = process.descriptors.get(1)?.terminal && terminalIn(process);
+  if (!terminal) {
+    for (;;) {
+      await process.stdout.write(`\x1b[H\x1b[J${title === undefined ? "" : `${title}\n\n`}`);
+      await process.until(process.run({ args: ["sh", "-c", line] }).exited);
+      await process.sleep(ms);
+    }
+  }
+  const screen = new WatchScreen(title, options.has("d"));
+  const format = isGnu(process.files) ? `${process.machine.hostname}: %a %b %e %H:%M:%S %Y` : "%Y-%m-%d %H:%M:%S";
+  let child: Child | undefined;
+  const repeat = async (): Promise<never> => {
+    for (;;) {
+      const text = await outputOf(process, line, (started) => {
+        child = started;
+      });
+      child = undefined;
+      screen.show(text, strftime(format, process.now(), zoneOf(process.env.get("TZ"))));
+      await process.sleep(ms);
+    }
+  };
+  try {
+    return await Promise.race([repeat(), runFullScreen(process, terminal, screen)]);
+  } finally {
+    // the running command has a process group of its own
+    if (child) process.machine.signal(-child.pid, "TERM");
+  }
+};

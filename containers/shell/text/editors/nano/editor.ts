@@ -1,0 +1,247 @@
+/** GNU nano: its files and questions. The text itself is in text.ts. */
+import type { WindowSize } from "../../../../container.js";
+import { SystemError } from "../../../../errors.js";
+import type { FullScreen, Picture } from "../../../terminal/full-screen.js";
+import { TextTooLong } from "../buffer.js";
+import { type EditorFiles, isDos, withoutReturns } from "../file.js";
+import { findFrom, plainSearch } from "../find.js";
+import { NANO_HELP } from "./help.js";
+import { nanoPicture } from "./picture.js";
+import { type NanoQuestion, OpenQuestion } from "./question.js";
+import { replaceFrom } from "./replace.js";
+import { type NanoOptions, NanoText } from "./text.js";
+
+const counted = (lines: number): string => `${lines} ${lines === 1 ? "line" : "lines"}`;
+const errorMessage = (error: unknown): string => {
+  if (error instanceof SystemError) return error.message;
+  throw error;
+};
+
+export class NanoEditor implements FullScreen {
+  status: number | undefined;
+  private readonly clip = { text: "" };
+  private height = 20;
+  private text: NanoText;
+  private name = "";
+  private isDos = false;
+  private question: OpenQuestion | undefined;
+  private wanted = "";
+  private hasNumbers: boolean;
+  /** The help, instead of the text. */
+  private help: NanoText | undefined;
+  private top = 0;
+
+  constructor(
+    private readonly files: EditorFiles,
+    private readonly options: NanoOptions,
+  ) {
+    this.hasNumbers = options.hasNumbers;
+    this.text = this.textWith("");
+  }
+
+  open(path: string, line = 1, column = 1): void {
+    try {
+      const text = this.files.read(path);
+      this.name = path;
+      this.isDos = isDos(text ?? "");
+      this.text = this.textWith(withoutReturns(text ?? ""));
+      this.say(text === undefined ? "New File" : `Read ${counted(this.lineCount)}${this.isDos ? " (converted from DOS format)" : ""}`);
+      if (!this.files.isWritable(path)) this.say(`File '${path}' is unwritable`);
+    } catch (error) {
+      this.say(error instanceof SystemError && error.code === "EISDIR" ? `"${path}" is a directory` : `Error reading ${path}: ${errorMessage(error)}`);
+    }
+    this.text.goTo(line, column);
+  }
+
+  press(key: string, pasted?: string): void {
+    try {
+      this.act(key, pasted);
+    } catch (error) {
+      if (!(error instanceof TextTooLong)) throw error;
+      this.question = undefined;
+      this.say(error.message);
+    }
+  }
+
+  private act(key: string, pasted: string | undefined): void {
+    this.say("");
+    if (this.question) this.answer(this.question, key, pasted);
+    else if (this.help) {
+      if (/^(?:\^[XGC]|q)$/.test(key)) this.help = undefined;
+      else this.scrollHelp(this.help, key);
+    } else if (!this.text.press(key, pasted) && Object.hasOwn(KEYS, key)) KEYS[key](this);
+  }
+
+  picture(size: WindowSize): Picture {
+    this.height = Math.max(1, size.rows - 4);
+    const { help, question, text } = this;
+    const { buffer, marked } = help ?? text;
+    const { tab } = this.options;
+    const [name, hasNumbers] = help ? ["Help", false] : [this.name, this.hasNumbers];
+    const view = { buffer, name, message: text.message, question, marked, hasNumbers, tab, top: help ? buffer.cursor.line : this.top };
+    const picture = nanoPicture(view, size);
+    if (!help) this.top = view.top;
+    return picture;
+  }
+
+  save(then = (): void => {}): void {
+    const answer = (path: string): void => {
+      const write = (): void => this.write(path, then);
+      if (path === "") this.say("Cancelled");
+      else if (path === this.name || !this.exists(path)) write();
+      else {
+        const check = (key: string): void => {
+          if (key === "Y") write();
+        };
+        this.ask({ label: `File "${path}" exists; OVERWRITE? `, keys: { Y: "Yes", N: "No" }, answer: check });
+      }
+    };
+    this.ask({ label: "File Name to Write: ", answer }, this.name);
+  }
+
+  /** Saves the file under its name. */
+  keep(): void {
+    if (this.name === "") this.save();
+    else this.write(this.name);
+  }
+
+  leave(): void {
+    const end = (): void => {
+      this.status = 0;
+    };
+    const answer = (key: string): void => (key === "Y" ? this.save(end) : end());
+    if (this.text.buffer.isModified) this.ask({ label: "Save modified buffer? ", keys: { Y: "Yes", N: "No" }, answer });
+    else end();
+  }
+
+  insert(): void {
+    const answer = (path: string): void => {
+      try {
+        const text = this.files.read(path);
+        if (text === undefined) this.say(`File "${path}" not found`);
+        else this.text.type(withoutReturns(text));
+      } catch (error) {
+        this.say(`Error reading ${path}: ${errorMessage(error)}`);
+      }
+    };
+    this.ask({ label: "File to insert: ", answer });
+  }
+
+  search(): void {
+    const answer = (text: string): void => {
+      this.wanted = text || this.wanted;
+      this.next();
+    };
+    this.ask({ label: `Search${this.wanted === "" ? "" : ` [${this.wanted}]`}: `, answer });
+  }
+
+  next(): void {
+    const { buffer } = this.text;
+    const { line, column } = buffer.cursor;
+    const found = this.wanted === "" ? undefined : findFrom(buffer, plainSearch(this.wanted), buffer.cursor);
+    if (!found) {
+      this.say(`"${this.wanted}" not found`);
+      return;
+    }
+    if (found.from.line === line && found.from.column === column) this.say("This is the only occurrence");
+    else if (found.isWrapped) this.say("Search Wrapped");
+    this.text.go(found.from);
+  }
+
+  replace(): void {
+    const { buffer } = this.text;
+    const parts = { buffer, ask: (question: NanoQuestion) => this.ask(question), say: (message: string) => this.say(message) };
+    const start = (wanted: string): void => {
+      if (wanted !== "") this.ask({ label: "Replace with: ", answer: (text) => replaceFrom({ ...parts, wanted, text }, buffer.cursor) });
+    };
+    this.ask({ label: "Search (to replace): ", answer: start });
+  }
+
+  goTo(): void {
+    const answer = (text: string): void => {
+      const [line, column = 1] = text.split(/[,\s]+/).map(Number);
+      if (text !== "" && Number.isInteger(line) && Number.isInteger(column)) this.text.goTo(line, column);
+      else this.say("Invalid line or column number");
+    };
+    this.ask({ label: "Enter line number, column number: ", answer });
+  }
+
+  showHelp(): void {
+    this.help = this.textWith(NANO_HELP);
+  }
+
+  toggleNumbers(): void {
+    this.hasNumbers = !this.hasNumbers;
+  }
+
+  private textWith(text: string): NanoText {
+    return new NanoText(text, this.options, this.clip, () => this.height);
+  }
+
+  private get lineCount(): number {
+    const { lines } = this.text.buffer;
+    return lines.length - (lines.at(-1) === "" ? 1 : 0);
+  }
+
+  private say(message: string): void {
+    this.text.message = message;
+  }
+
+  private ask(question: NanoQuestion, text = ""): void {
+    this.question = new OpenQuestion(question, text);
+  }
+
+  private answer(question: OpenQuestion, key: string, pasted: string | undefined): void {
+    if (!question.press(key, pasted)) return;
+    // the answer may lead to another question
+    if (this.question === question) this.question = undefined;
+    if (key === "^C") this.say("Cancelled");
+  }
+
+  /** The cursor is on the first row, so that each key moves the text. */
+  private scrollHelp({ buffer }: NanoText, key: string): void {
+    const page = this.height - 1;
+    const steps: Readonly<Record<string, number>> = { up: -1, down: 1, "^P": -1, "^N": 1, "page up": -page, "page down": page, "^Y": -page, "^V": page };
+    const last = Math.max(0, buffer.lines.length - this.height);
+    buffer.cursor = { line: Math.max(0, Math.min(last, buffer.cursor.line + (steps[key] ?? 0))), column: 0 };
+  }
+
+  private exists(path: string): boolean {
+    try {
+      return this.files.read(path) !== undefined;
+    } catch (error) {
+      return errorMessage(error) !== "";
+    }
+  }
+
+  private write(path: string, then = (): void => {}): void {
+    const { buffer } = this.text;
+    if (buffer.lines.at(-1) !== "") buffer.replace(buffer.last, buffer.last, "\n");
+    try {
+      this.files.write(path, buffer.lines.join(this.isDos ? "\r\n" : "\n"));
+    } catch (error) {
+      this.say(`Error writing ${path}: ${errorMessage(error)}`);
+      return;
+    }
+    this.name = path;
+    buffer.keep();
+    this.say(`Wrote ${counted(this.lineCount)}`);
+    then();
+  }
+}
+
+const KEYS: Readonly<Record<string, (nano: NanoEditor) => void>> = {
+  "^G": (nano) => nano.showHelp(),
+  "^O": (nano) => nano.save(),
+  "^R": (nano) => nano.insert(),
+  "^S": (nano) => nano.keep(),
+  "^W": (nano) => nano.search(),
+  "^X": (nano) => nano.leave(),
+  "^\\": (nano) => nano.replace(),
+  "^_": (nano) => nano.goTo(),
+  "Alt+#": (nano) => nano.toggleNumbers(),
+  "Alt+N": (nano) => nano.toggleNumbers(),
+  "Alt+W": (nano) => nano.next(),
+  "Alt+n": (nano) => nano.toggleNumbers(),
+  "Alt+w": (nano) => nano.next(),
+};

@@ -1,0 +1,104 @@
+/** What nano shows: its title, the text, a message or a question, and two lines of help. */
+import type { WindowSize } from "../../../../container.js";
+import type { Picture } from "../../../terminal/full-screen.js";
+import { endFitting, fitting, textWidth } from "../../../terminal/width.js";
+import type { EditBuffer, TextPlace } from "../buffer.js";
+import { isBefore } from "../buffer.js";
+import { columnsTo, rowOf } from "../characters.js";
+import type { OpenQuestion } from "./question.js";
+
+interface NanoView {
+  readonly buffer: EditBuffer;
+  /** Empty for a new text. */
+  readonly name: string;
+  readonly message: string;
+  readonly question: OpenQuestion | undefined;
+  /** The lines in reverse colours. */
+  readonly marked: readonly [from: TextPlace, to: TextPlace] | undefined;
+  readonly hasNumbers: boolean;
+  readonly tab: number;
+  /** The first visible line. */
+  top: number;
+}
+
+type KeyHelp = readonly [key: string, meaning: string];
+/** In columns of two. */
+const HELP: readonly KeyHelp[] = [
+  ["^G", "Help"],
+  ["^X", "Exit"],
+  ["^O", "Write Out"],
+  ["^R", "Read File"],
+  ["^W", "Where Is"],
+  ["^\\", "Replace"],
+  ["^K", "Cut"],
+  ["^U", "Paste"],
+  ["^C", "Location"],
+  ["^/", "Go To Line"],
+  ["M-U", "Undo"],
+  ["M-E", "Redo"],
+  ["M-A", "Set Mark"],
+  ["M-6", "Copy"],
+];
+/** The narrowest column of help. */
+const NARROW = 13;
+
+const reversed = (text: string): string => `\x1b[7m${text}\x1b[27m`;
+const padded = (text: string, width: number): string => fitting(text, width) + " ".repeat(Math.max(0, width - textWidth(text)));
+
+function titleOf({ name, buffer }: NanoView, columns: number): string {
+  const [left, right] = ["  GNU nano 7.2", buffer.isModified ? "Modified " : "         "];
+  const room = columns - textWidth(left) - right.length - 2;
+  const title = name === "" ? "New Buffer" : name;
+  const shown = textWidth(title) > room ? `...${title.slice(-Math.max(0, room - 3))}` : title;
+  const start = Math.max(textWidth(left) + 1, Math.floor((columns - textWidth(shown)) / 2));
+  return reversed(padded(padded(left, start) + shown, columns - right.length) + right);
+}
+
+function helpOf(question: OpenQuestion | undefined, columns: number): readonly string[] {
+  const keys = Object.entries(question?.question.keys ?? {}).map(([key, meaning]): KeyHelp => [` ${key}`, meaning]);
+  const all = question ? [...keys, ["^C", "Cancel"] as const] : HELP;
+  const count = Math.max(1, Math.min(HELP.length / 2, Math.floor(columns / NARROW)));
+  const width = Math.floor(columns / count);
+  const shown = ([key, meaning]: KeyHelp): string => reversed(key) + padded(` ${meaning}`, width - key.length);
+  return [0, 1].map((row) =>
+    all
+      .filter((_, i) => i % 2 === row && i < count * 2)
+      .map(shown)
+      .join("")
+      .trimEnd(),
+  );
+}
+
+/** The column at which a long line begins on the terminal, so that the cursor is seen. Source: nano, get_page_start */
+function pageStart(column: number, width: number): number {
+  if (column === 0 || column + 2 < width) return 0;
+  return width > 8 ? column - 6 - ((column - 6) % (width - 8)) : column - width + 2;
+}
+
+export function nanoPicture(view: NanoView, { columns, rows }: WindowSize): Picture {
+  const { buffer, question, message, marked, tab } = view;
+  const { lines, cursor } = buffer;
+  const hasHelp = rows > 6;
+  const height = Math.max(1, rows - (hasHelp ? 4 : 2));
+  view.top = Math.max(0, Math.min(view.top, cursor.line), cursor.line - height + 1);
+  const margin = view.hasNumbers ? String(lines.length).length + 1 : 0;
+  const width = Math.max(1, columns - margin);
+  const from = pageStart(columnsTo(lines[cursor.line], cursor.column, tab), width);
+  const text = Array.from({ length: height }, (_, i) => {
+    const line = view.top + i;
+    if (line >= lines.length) return "";
+    const start = line === cursor.line ? from : 0;
+    const isMarked = marked && ((column: number): boolean => !isBefore({ line, column }, marked[0]) && isBefore({ line, column }, marked[1]));
+    const isLong = lines[line].length > (start + width) / 2 && columnsTo(lines[line], lines[line].length, tab) > start + width;
+    const row = rowOf(lines[line], { from: start + (start > 0 ? 1 : 0), width: width - (isLong ? 1 : 0) - (start > 0 ? 1 : 0), tab, isMarked });
+    const number = margin > 0 ? `${String(line + 1).padStart(margin - 1)} ` : "";
+    return `${number}${start > 0 ? reversed("<") : ""}${row}${isLong ? reversed(">") : ""}`;
+  });
+  const note =
+    message === "" ? "" : `${" ".repeat(Math.max(0, Math.floor((columns - textWidth(message) - 4) / 2)))}${reversed(`[ ${fitting(message, columns - 4)} ]`)}`;
+  const before = question && endFitting(question.question.label + question.text.slice(0, question.cursor), columns - 1);
+  const asked = question && `${before}${question.text.slice(question.cursor)}`;
+  const all = [titleOf(view, columns), ...text, asked === undefined ? note : reversed(padded(asked, columns)), ...(hasHelp ? helpOf(question, columns) : [])];
+  if (question) return { rows: all, cursor: [height + 1, textWidth(before ?? "")] };
+  return { rows: all, cursor: [1 + cursor.line - view.top, margin + columnsTo(lines[cursor.line], cursor.column, tab) - from] };
+}

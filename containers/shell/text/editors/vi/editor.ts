@@ -1,0 +1,111 @@
+/** Vi: passes keys to its commands, and repeats the last one for `.`. */
+import type { WindowSize } from "../../../../container.js";
+import type { FullScreen, Picture } from "../../../terminal/full-screen.js";
+import { RegexError } from "../../regex.js";
+import { TextTooLong } from "../buffer.js";
+import type { EditorFiles } from "../file.js";
+import { runCommandLine } from "./command-line.js";
+import { readCount } from "./count.js";
+import { openFile } from "./disk.js";
+import { runCommand } from "./normal.js";
+import { viPicture } from "./picture.js";
+import { ViError, type ViKey, ViSession, type ViSteps } from "./session.js";
+import { viDefaults } from "./settings.js";
+
+interface LastChange {
+  readonly count: number | undefined;
+  readonly register: string | undefined;
+  readonly keys: readonly ViKey[];
+}
+
+export class ViEditor implements FullScreen {
+  private readonly vi: ViSession;
+  private readonly steps: ViSteps<void>;
+  /** Keys that `.` repeats. */
+  private again: ViKey[] = [];
+  /** The keys of the present command. */
+  private keys: ViKey[] = [];
+  private last: LastChange | undefined;
+
+  constructor(files: EditorFiles) {
+    this.vi = new ViSession(files, viDefaults());
+    this.steps = this.run();
+    this.steps.next();
+  }
+
+  get status(): number | undefined {
+    return this.vi.status;
+  }
+
+  open(path: string): void {
+    openFile(this.vi, path);
+  }
+
+  /** For a text without a file. */
+  show(text: string): void {
+    this.vi.load(text.replace(/\n$/, ""));
+  }
+
+  /** Runs a command line, such as a line of `~/.vimrc`. */
+  command(text: string): void {
+    this.vi.guard(() => runCommandLine(this.vi, text).next());
+  }
+
+  press(name: string, text?: string): void {
+    this.vi.message = "";
+    const { mode, typed } = this.vi;
+    // what is pasted is a text, and no commands
+    const isAlone = name === "paste" && mode === "" && typed === undefined;
+    for (const key of isAlone ? [{ name: "i" }, { name, text }, { name: "escape" }] : [{ name, text }]) this.pass(key);
+    for (let key = this.again.shift(); key && this.status === undefined; key = this.again.shift()) this.pass(key);
+  }
+
+  picture(size: WindowSize): Picture {
+    return viPicture(this.vi, size);
+  }
+
+  private pass(key: ViKey): void {
+    this.keys.push(key);
+    this.steps.next(key);
+  }
+
+  private *run(): ViSteps<void> {
+    const { vi } = this;
+    for (;;) {
+      vi.buffer.step();
+      let register: string | undefined;
+      let { key, count } = yield* readCount(yield);
+      if (key === '"') {
+        register = (yield).name;
+        const next = yield* readCount(yield);
+        ({ key } = next);
+        count = next.count ?? count;
+      }
+      if (key === ".") {
+        this.repeat(count, register);
+        continue;
+      }
+      this.keys = [{ name: key }];
+      try {
+        const isChanged = yield* runCommand(vi, { key, count, register });
+        if (isChanged) this.last = { count, register, keys: this.keys };
+      } catch (error) {
+        if (!(error instanceof ViError || error instanceof RegexError || error instanceof TextTooLong)) throw error;
+        vi.mode = "";
+        vi.anchor = undefined;
+        vi.message = error.message;
+      }
+      // a command that has failed leaves keys that were meant for it
+      this.again = [];
+      vi.cursor = vi.onCharacter(vi.cursor);
+    }
+  }
+
+  private repeat(count: number | undefined, register: string | undefined): void {
+    if (!this.last) return;
+    const { keys, ...before } = this.last;
+    const [times, name] = [count ?? before.count, register ?? before.register];
+    const lead = [...(name === undefined ? [] : ['"', name]), ...(times === undefined ? "" : String(times))];
+    this.again = [...lead.map((one) => ({ name: one })), ...keys];
+  }
+}

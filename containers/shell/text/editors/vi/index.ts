@@ -1,0 +1,29 @@
+import type { Program } from "../../../../program.js";
+import { tryCall } from "../../../complain.js";
+import { decode } from "../../../language/bytes.js";
+import { CommandError, readOptions } from "../../../options.js";
+import { allOf, inputOf } from "../../../streams.js";
+import { runFullScreen, terminalIn } from "../../../terminal/full-screen.js";
+import { editorFiles } from "../file.js";
+import { ViEditor } from "./editor.js";
+
+/** The editor vi, with the keys of vim. */
+export const vi: Program = async (process) => {
+  const terminal = terminalIn(process);
+  if (!terminal) throw new CommandError("it needs a terminal, as `kubectl exec -it` gives one");
+  const starts = process.args.filter((arg, i) => i > 0 && /^\+/.test(arg));
+  const options = readOptions(
+    process.args.filter((arg) => !starts.includes(arg)),
+    "R,readonly n N c:,cmd u: i:,noplugin",
+  );
+  const [path] = options.rest;
+  const editor = new ViEditor(editorFiles(process.files));
+  if (path === "-") editor.show(decode(await allOf(process, inputOf(process, "-"))));
+  else if (path !== undefined) editor.open(path);
+  const own = tryCall(() => decode(process.files.read(`${process.env.get("HOME") ?? ""}/.vimrc`))) ?? "";
+  for (const line of own.split("\n")) if (/^\s*:?\s*se(?:t|tlocal)?\s/.test(line)) editor.command(line.replace(/\s".*$/, ""));
+  if (options.has("R") || /view$/.test(process.args[0])) editor.command("set readonly");
+  for (const start of starts) editor.command(start === "+" ? "$" : start.slice(1));
+  for (const line of options.values("c")) editor.command(line);
+  return runFullScreen(process, terminal, editor, false);
+};

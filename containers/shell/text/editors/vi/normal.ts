@@ -1,0 +1,225 @@
+/** The commands of vi's normal mode. */
+import { inOrder, type TextPlace } from "../buffer.js";
+import { after } from "../characters.js";
+import { readCommandLine, runCommandLine } from "./command-line.js";
+import { readCount } from "./count.js";
+import { indentOf, insertText, overwrite } from "./insert.js";
+import { readMotion } from "./motions.js";
+import { objectAt } from "./objects.js";
+import { operate } from "./operate.js";
+import { joinLines, linesOf, put, rangeOf, recase, type ViRange } from "./operators.js";
+import { scrollBy, scrollTo } from "./scroll.js";
+import type { ViSession, ViSteps } from "./session.js";
+import { selectText } from "./visual.js";
+
+/** A command as far as it is typed. */
+interface ViCommand {
+  readonly key: string;
+  readonly count: number | undefined;
+  readonly register: string | undefined;
+}
+
+/** True: it has changed the text, and `.` repeats it. */
+type CommandRun = (vi: ViSession, command: ViCommand) => ViSteps<boolean>;
+
+interface ViOperand {
+  readonly range: ViRange;
+  /** Where the cursor is afterwards, unless the operator moves it. */
+  readonly start: TextPlace;
+}
+
+/** What an operator takes: `w` in `dw`, `y` in `yy`, `i"` in `ci"`. */
+function* operand(vi: ViSession, key: string, count: number | undefined): ViSteps<ViOperand | undefined> {
+  const from = vi.cursor;
+  const next = yield* readCount(yield);
+  const all = count === undefined && next.count === undefined ? undefined : (count ?? 1) * (next.count ?? 1);
+  if (next.key === key || next.key === key.slice(-1)) {
+    const isLast = from.line + 1 === vi.lines.length;
+    return isLast && (all ?? 1) > 1 ? undefined : { range: linesOf(vi, from.line, from.line + (all ?? 1) - 1), start: from };
+  }
+  if (next.key === "i" || next.key === "a") {
+    const range = objectAt(vi, next.key === "a", (yield).name);
+    return range && { range, start: range.from };
+  }
+  const isWord = /^[wW]$/.test(next.key);
+  // `cw` changes only the word, without the space behind it
+  const isShort = key === "c" && isWord && /\S/.test(vi.line[from.column] ?? "");
+  const motion = yield* readMotion(vi, isShort ? endKey(vi, next.key, all) : next.key, all);
+  return motion && { range: rangeOf(vi, from, motion, isWord), start: inOrder(from, motion.to)[0] };
+}
+
+/** `cw` on a word's last character changes that one, where `e` would go on to the next word. */
+function endKey({ line, cursor }: ViSession, key: string, count = 1): string {
+  const next = line[after(line, cursor.column)] ?? " ";
+  const isLast = /\s/.test(next) || (key === "w" && /\w/.test(line[cursor.column]) !== /\w/.test(next));
+  return isLast && count === 1 ? "l" : key === "w" ? "e" : "E";
+}
+
+function* runOperator(vi: ViSession, { key, count, register }: ViCommand): ViSteps<boolean> {
+  const from = vi.cursor;
+  const found = yield* operand(vi, key, count);
+  vi.cursor = from;
+  if (!found) return false;
+  const changed = yield* operate(vi, key, found.range, register);
+  if (key === "y" || key.startsWith("g")) vi.cursor = found.start;
+  return changed;
+}
+
+/** A command that is another one for short: `x` is `dl`, and `S` is `cc`. */
+const short = (key: string, motion: string): CommandRun =>
+  function* (vi, { count, register }) {
+    const { cursor } = vi;
+    if (motion === key) return yield* operate(vi, key, linesOf(vi, cursor.line, cursor.line + (count ?? 1) - 1), register);
+    const found = vi.line === "" ? undefined : yield* readMotion(vi, motion, count);
+    if (!found && (key !== "c" || vi.line !== "")) return false;
+    return yield* operate(vi, key, found ? rangeOf(vi, cursor, found) : { from: cursor, to: cursor, isLinewise: false }, register);
+  };
+
+function* replaceCharacters(vi: ViSession, { count = 1 }: ViCommand): ViSteps<boolean> {
+  const { name } = yield;
+  const { line, column } = vi.cursor;
+  const char = name === "tab" ? "\t" : name;
+  let end = column;
+  for (let i = 0; i < count; i++) {
+    if (end >= vi.line.length) return false;
+    end = after(vi.line, end);
+  }
+  if (name !== "enter" && [...char].length !== 1) return false;
+  vi.buffer.replace(vi.cursor, { line, column: end }, name === "enter" ? "\n" : char.repeat(count));
+  vi.cursor = name === "enter" ? { line: line + 1, column: 0 } : { line, column: column + char.length * (count - 1) };
+  return true;
+}
+
+const insertAt = (place: (vi: ViSession) => number): CommandRun =>
+  function* (vi, { count }) {
+    vi.cursor = { line: vi.cursor.line, column: place(vi) };
+    yield* insertText(vi, count);
+    return true;
+  };
+
+const openLine = (isAbove: boolean): CommandRun =>
+  function* (vi, { count }) {
+    const { line } = vi.cursor;
+    const indent = indentOf(vi, line);
+    const at = { line, column: isAbove ? 0 : vi.line.length };
+    vi.buffer.replace(at, at, isAbove ? `${indent}\n` : `\n${indent}`);
+    vi.cursor = { line: isAbove ? line : line + 1, column: indent.length };
+    yield* insertText(vi, count, "\n");
+    return true;
+  };
+
+/** A command without more keys. */
+const simply = (run: (vi: ViSession, command: ViCommand) => unknown): CommandRun =>
+  // biome-ignore lint/correctness/useYield: it is one of those that could
+  function* (vi, command) {
+    return run(vi, command) === true;
+  };
+
+function goBack(vi: ViSession, act: () => boolean, what: string, count = 1): void {
+  let isDone = false;
+  for (let i = 0; i < count && act(); i++) isDone = true;
+  if (!isDone) vi.message = `Already at ${what} change`;
+}
+
+function switchCase(vi: ViSession, count = 1): boolean {
+  const { line, column } = vi.cursor;
+  const to = { line, column: Math.min(vi.line.length, column + count) };
+  if (vi.line === "") return false;
+  recase(vi, { from: vi.cursor, to, isLinewise: false }, "~");
+  vi.cursor = to;
+  return true;
+}
+
+const page = ({ height }: ViSession): number => Math.max(1, height - 2);
+const half = ({ height }: ViSession): number => Math.ceil(height / 2);
+
+const COMMANDS: Readonly<Record<string, CommandRun>> = {
+  i: insertAt(({ cursor }) => cursor.column),
+  insert: insertAt(({ cursor }) => cursor.column),
+  a: insertAt(({ line, cursor }) => after(line, cursor.column)),
+  I: insertAt(({ line }) => Math.max(0, line.search(/[^ \t]|$/))),
+  A: insertAt(({ line }) => line.length),
+  o: openLine(false),
+  O: openLine(true),
+  x: short("d", "l"),
+  delete: short("d", "l"),
+  X: short("d", "h"),
+  D: short("d", "$"),
+  C: short("c", "$"),
+  s: short("c", "l"),
+  S: short("c", "c"),
+  Y: short("y", "y"),
+  r: replaceCharacters,
+  *R(vi) {
+    yield* overwrite(vi);
+    return true;
+  },
+  J: simply((vi, { count = 2 }) => joinLines(vi, vi.cursor.line, Math.max(2, count))),
+  p: simply((vi, { count = 1, register }) => put(vi, count, false, register)),
+  P: simply((vi, { count = 1, register }) => put(vi, count, true, register)),
+  "~": simply((vi, { count }) => switchCase(vi, count)),
+  u: simply((vi, { count }) => goBack(vi, () => vi.buffer.undo(), "oldest", count)),
+  "^R": simply((vi, { count }) => goBack(vi, () => vi.buffer.redo(), "newest", count)),
+  "^F": simply((vi, { count = 1 }) => scrollBy(vi, count * page(vi))),
+  "page down": simply((vi, { count = 1 }) => scrollBy(vi, count * page(vi))),
+  "^B": simply((vi, { count = 1 }) => scrollBy(vi, -count * page(vi))),
+  "page up": simply((vi, { count = 1 }) => scrollBy(vi, -count * page(vi))),
+  "^D": simply((vi, { count }) => scrollBy(vi, count ?? half(vi))),
+  "^U": simply((vi, { count }) => scrollBy(vi, -(count ?? half(vi)))),
+  "^E": simply((vi, { count = 1 }) => scrollBy(vi, count, true)),
+  "^Y": simply((vi, { count = 1 }) => scrollBy(vi, -count, true)),
+  *"^G"(vi) {
+    yield* runCommandLine(vi, "file");
+    return false;
+  },
+  *z(vi) {
+    scrollTo(vi, (yield).name);
+    return false;
+  },
+  *m(vi) {
+    vi.marks.set((yield).name, vi.cursor);
+    return false;
+  },
+  *Z(vi) {
+    const { name } = yield;
+    if (name === "Z" || name === "Q") yield* runCommandLine(vi, name === "Z" ? "x" : "q!");
+    return false;
+  },
+  *":"(vi, { count }) {
+    yield* readCommandLine(vi, count === undefined ? "" : count === 1 ? "." : `.,.+${count - 1}`);
+    return false;
+  },
+  *"&"(vi) {
+    yield* runCommandLine(vi, "s");
+    return true;
+  },
+  v: (vi) => selectText(vi, "VISUAL"),
+  V: (vi) => selectText(vi, "VISUAL LINE"),
+};
+
+/** Moves the cursor. `typed`: keys of the motion that have been read already. */
+function* move(vi: ViSession, { key, count }: ViCommand, typed: string[] = []): ViSteps<void> {
+  const steps = readMotion(vi, key, count);
+  let step = steps.next();
+  while (!step.done) {
+    const name = typed.shift();
+    step = steps.next(name === undefined ? yield : { name });
+  }
+  if (!step.value) return;
+  vi.cursor = vi.onCharacter(step.value.to);
+  if (key === "$" || key === "end") vi.moves.stayAtEnd();
+}
+
+/** Runs a whole command that begins with this key. True: it has changed the text, and `.` repeats it. Errors: ViError, RegexError. */
+export function* runCommand(vi: ViSession, command: ViCommand): ViSteps<boolean> {
+  const { key, count } = command;
+  if (Object.hasOwn(COMMANDS, key)) return yield* COMMANDS[key](vi, command);
+  if (/^[dcy<>]$/.test(key)) return yield* runOperator(vi, command);
+  if (key === "g") {
+    const { name } = yield;
+    if (/^[~uU]$/.test(name)) return yield* runOperator(vi, { ...command, key: `g${name}` });
+    if (name === "J") return joinLines(vi, vi.cursor.line, Math.max(2, count ?? 2), false);
+    yield* move(vi, command, [name]);
+  } else yield* move(vi, command);
+  return false;
+}

@@ -1,0 +1,71 @@
+/** What vi shows: the text, whose long lines go on in the next row, and a line for messages. */
+import type { WindowSize } from "../../../../container.js";
+import type { Picture } from "../../../terminal/full-screen.js";
+import { endFitting, fitting, textWidth } from "../../../terminal/width.js";
+import { isBefore } from "../buffer.js";
+import { columnsTo, rowOf } from "../characters.js";
+import { isAbove, type TextRow, TextRows } from "../rows.js";
+import type { ViSession } from "./session.js";
+import { selected } from "./visual.js";
+
+/** How many columns the place of the cursor takes at the end of the last line. */
+const RULER = 18;
+
+/** Where the screen begins, so that it shows the row of the cursor. */
+function topFor({ top }: ViSession, rows: TextRows, at: TextRow, height: number): TextRow {
+  const isFar = Math.abs(at.line - top.line) >= 2 * height;
+  const highest = rows.up(at, height - 1);
+  if (!isFar) return isAbove(at, top) ? at : isAbove(top, highest) ? highest : top;
+  const end = rows.up(rows.end, height - 1);
+  const middle = rows.up(at, Math.floor(height / 2));
+  return isAbove(end, middle) ? end : middle;
+}
+
+function statusOf(vi: ViSession, columns: number): string {
+  const { cursor, line, lines, mode, top, height } = vi;
+  if (vi.typed !== undefined) return endFitting(vi.typed, columns - 1);
+  const text = fitting(vi.message || (mode === "" ? "" : `-- ${mode} --`), columns - 1);
+  const column = columnsTo(line, cursor.column, vi.settings.tabstop) + 1;
+  const own = Buffer.byteLength(line.slice(0, cursor.column)) + 1;
+  const isAll = lines.length <= height && top.line === 0;
+  const part = isAll
+    ? "All"
+    : top.line === 0
+      ? "Top"
+      : top.line + height >= lines.length
+        ? "Bot"
+        : `${Math.floor((100 * top.line) / (lines.length - height))}%`;
+  const place = `${cursor.line + 1},${line === "" ? "0-1" : own === column ? own : `${own}-${column}`}`;
+  const room = columns - RULER - textWidth(text);
+  return room < 1 ? text : `${text}${" ".repeat(room)}${place.padEnd(14)}${part}`;
+}
+
+export function viPicture(vi: ViSession, { columns, rows }: WindowSize): Picture {
+  const { lines, cursor, settings } = vi;
+  const height = Math.max(1, rows - 1);
+  vi.height = height;
+  const margin = settings.number || settings.relativenumber ? Math.max(3, String(lines.length).length) + 1 : 0;
+  const layout = new TextRows(lines, Math.max(1, columns - margin), settings.tabstop);
+  const column = columnsTo(vi.line, cursor.column, settings.tabstop);
+  // in normal mode, the cursor is on the end of a tab
+  const shown = vi.mode === "" && vi.line[cursor.column] === "\t" ? columnsTo(vi.line, cursor.column + 1, settings.tabstop) - 1 : column;
+  const row = layout.starts(cursor.line).findLastIndex((start) => start.column <= column);
+  vi.top = topFor(vi, layout, { line: cursor.line, row }, height);
+  const range = selected(vi);
+  const text: string[] = [];
+  let at: readonly [number, number] = [0, 0];
+  for (let { line, row: skipped } = vi.top; text.length < height && line < lines.length; line++, skipped = 0) {
+    const isMarked = range && ((place: number): boolean => !isBefore({ line, column: place }, range.from) && isBefore({ line, column: place }, range.to));
+    const starts = layout.starts(line);
+    for (let i = skipped; i < starts.length && text.length < height; i++) {
+      const number = settings.relativenumber && line !== cursor.line ? Math.abs(line - cursor.line) : settings.number || line !== cursor.line ? line + 1 : 0;
+      const head = margin === 0 ? "" : i === 0 ? `${String(number).padStart(margin - 1)} ` : " ".repeat(margin);
+      if (line === cursor.line && i === row) at = [text.length, Math.min(columns - 1, margin + shown - starts[i].column)];
+      const from = starts[i].column;
+      const width = (starts[i + 1]?.column ?? from + layout.width) - from;
+      text.push(head + rowOf(lines[line], { from, width, tab: settings.tabstop, start: starts[i], isMarked }));
+    }
+  }
+  while (text.length < height) text.push("~");
+  return { rows: [...text, statusOf(vi, columns)], cursor: vi.typed === undefined ? at : [height, Math.min(columns - 1, textWidth(vi.typed))] };
+}

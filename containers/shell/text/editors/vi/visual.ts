@@ -1,0 +1,136 @@
+/** `v` and `V`: selects text with the keys that move the cursor, for an operator. */
+import { RegexError } from "../../regex.js";
+import { inOrder, isBefore } from "../buffer.js";
+import { after, before } from "../characters.js";
+import { readCommandLine } from "./command-line.js";
+import { readCount } from "./count.js";
+import { readMotion } from "./motions.js";
+import { objectAt } from "./objects.js";
+import { operate } from "./operate.js";
+import { cut, joinLines, linesOf, type ViRange, yank } from "./operators.js";
+import { ViError, type ViSession, type ViSteps } from "./session.js";
+
+/** What keys mean here, as operators; capital letters take whole lines. */
+const OPERATORS: Readonly<Record<string, string>> = {
+  ...{ d: "d", x: "d", delete: "d", D: "d", X: "d", y: "y", Y: "y", c: "c", s: "c", C: "c", S: "c", R: "c", ">": ">", "<": "<", "~": "g~", u: "gu", U: "gU" },
+};
+
+/** What is selected. The end of a line belongs to it after `$`. */
+export function selected(vi: ViSession): ViRange | undefined {
+  const { anchor, cursor, lines, mode } = vi;
+  if (!anchor) return undefined;
+  const [from, end] = inOrder(anchor, cursor);
+  if (mode === "VISUAL LINE") return linesOf(vi, from.line, end.line);
+  const text = lines[end.line];
+  const isPast = end.column >= text.length && end.line + 1 < lines.length;
+  return { from, to: isPast ? { line: end.line + 1, column: 0 } : { line: end.line, column: after(text, end.column) }, isLinewise: false };
+}
+
+function replaceEach(vi: ViSession, { from, to }: ViRange, char: string): void {
+  const text = vi.buffer.text(from, to);
+  vi.buffer.replace(
+    from,
+    to,
+    text.replace(/[^\n]/gu, () => char),
+  );
+  vi.cursor = from;
+}
+
+/** `p`: the text of a register replaces the selection, which becomes the text of the unnamed one. */
+function putOver(vi: ViSession, range: ViRange, name: string | undefined): void {
+  const { from, to, isLinewise } = range;
+  const kept = vi.register(name);
+  if (!kept) {
+    cut(vi, range, undefined);
+    return;
+  }
+  yank(vi, range, undefined);
+  const isApart = kept.isLinewise && !isLinewise;
+  const end = vi.buffer.replace(from, to, isApart ? `\n${kept.text}\n` : kept.text);
+  if (kept.isLinewise) vi.cursor = vi.firstCharacter(from.line + (isApart ? 1 : 0));
+  else vi.cursor = isLinewise || end.line > from.line ? from : { line: end.line, column: Math.max(from.column, end.column - 1) };
+}
+
+/** Acts on the selection. Undefined: the key does not. */
+function* act(vi: ViSession, key: string, count: number | undefined, register: string | undefined): ViSteps<boolean | undefined> {
+  const range = selected(vi);
+  if (!range) return undefined;
+  // after `$`, the selection ends where the next line begins
+  const last = range.to.line - (!range.isLinewise && range.to.column === 0 && range.to.line > range.from.line ? 1 : 0);
+  const leave = (): void => {
+    const [from, to] = [range.from, { line: range.to.line, column: before(vi.lines[range.to.line], range.to.column) }];
+    vi.marks.set("<", from);
+    vi.marks.set(">", to);
+    vi.mode = "";
+    if (!vi.anchor || !isBefore(vi.cursor, vi.anchor)) vi.cursor = from;
+    vi.anchor = undefined;
+  };
+  if (Object.hasOwn(OPERATORS, key)) {
+    const isWhole = /^[DXYCSR<>]$/.test(key);
+    leave();
+    return yield* operate(vi, OPERATORS[key], isWhole ? linesOf(vi, range.from.line, last) : range, register, count);
+  }
+  if (key === "J") {
+    leave();
+    return joinLines(vi, range.from.line, Math.max(2, last - range.from.line + 1));
+  }
+  if (key === "r") {
+    const { name } = yield;
+    if ([...name].length === 1) replaceEach(vi, range, name);
+    leave();
+    return true;
+  }
+  if (key === "p" || key === "P") {
+    leave();
+    putOver(vi, range, register);
+    return true;
+  }
+  if (key !== ":") return undefined;
+  leave();
+  yield* readCommandLine(vi, "'<,'>");
+  return false;
+}
+
+/** A search without a result does not end the selection. */
+function* guardedMotion(vi: ViSession, key: string, count: number | undefined): ReturnType<typeof readMotion> {
+  try {
+    return yield* readMotion(vi, key, count);
+  } catch (error) {
+    if (!(error instanceof ViError || error instanceof RegexError)) throw error;
+    vi.message = error.message;
+    return undefined;
+  }
+}
+
+/** True: the text has changed. */
+export function* selectText(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSteps<boolean> {
+  vi.mode = mode;
+  vi.anchor = vi.cursor;
+  for (;;) {
+    let register: string | undefined;
+    let { key, count } = yield* readCount(yield);
+    if (key === '"') {
+      register = (yield).name;
+      ({ key, count } = yield* readCount(yield));
+    }
+    const other = key === "v" ? "VISUAL" : key === "V" ? "VISUAL LINE" : undefined;
+    if (key === "escape" || key === "^C" || other === vi.mode) break;
+    if (other) vi.mode = other;
+    else if (key === "o") [vi.anchor, vi.cursor] = [vi.cursor, vi.anchor];
+    else if (key === "i" || key === "a") {
+      const found = objectAt(vi, key === "a", (yield).name);
+      if (!found) continue;
+      vi.anchor = found.from;
+      vi.cursor = { line: found.to.line, column: before(vi.lines[found.to.line], found.to.column) };
+      if (found.isLinewise) vi.mode = "VISUAL LINE";
+    } else {
+      const changed = yield* act(vi, key, count, register);
+      if (changed !== undefined) return changed;
+      const motion = yield* guardedMotion(vi, key, count);
+      if (motion) vi.cursor = key === "$" ? { line: motion.to.line, column: vi.lines[motion.to.line].length } : vi.onCharacter(motion.to);
+    }
+  }
+  vi.mode = "";
+  vi.anchor = undefined;
+  return false;
+}

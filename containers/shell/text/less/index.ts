@@ -1,0 +1,64 @@
+import { SystemError } from "../../../errors.js";
+import type { Process, Program } from "../../../program.js";
+import { attempt } from "../../complain.js";
+import { CommandError, readOptions } from "../../options.js";
+import { inputOf } from "../../streams.js";
+import { runFullScreen, terminalIn } from "../../terminal/full-screen.js";
+import { groupsOf, LARGEST } from "../bytes.js";
+import { printFiles } from "../cat.js";
+import { fromRegexText } from "../editors/find.js";
+import { LessPager } from "./pager.js";
+import { STRING_OVERHEAD } from "../../memory.js";
+
+const OPTIONS = "F,quit-if-one-screen R,RAW-CONTROL-CHARS X,no-init S,chop-long-lines N,LINE-NUMBERS i,ignore-case I EMmhernsf~";
+
+async function load(process: Process, inputs: readonly ReturnType<typeof inputOf>[], pager: LessPager): Promise<never> {
+  let size = 0;
+  for (const input of inputs)
+    try {
+      for await (const { lines } of groupsOf(process, input)) {
+        const added = lines.reduce((sum, line) => sum + line.length + 1, 0);
+        process.allocate(added + lines.length * STRING_OVERHEAD);
+        size += added;
+        const isEnough = pager.add(lines.map(fromRegexText));
+        if (isEnough) await process.until(isEnough);
+        // no more fits
+        if (size > LARGEST) break;
+      }
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      pager.say(error.message);
+    }
+  pager.finish();
+  // the process waits for keys again
+  return process.until(new Promise<never>(() => {}));
+}
+
+/** More prints everything at once, as the user's terminal can scroll. */
+export const more: Program = (process) => printFiles(process, readOptions(process.args, OPTIONS).rest);
+
+export const less: Program = async (process: Process) => {
+  const starts = process.args.filter((arg, i) => i > 0 && arg.startsWith("+"));
+  const options = readOptions(
+    process.args.filter((arg) => !starts.includes(arg)),
+    OPTIONS,
+  );
+  const paths = options.rest;
+  const terminal = process.descriptors.get(1)?.terminal && terminalIn(process);
+  // with -F, a short text is only printed; whether it is short is not known yet
+  if (!terminal || options.has("F")) return printFiles(process, paths);
+  if (paths.length === 0 && process.descriptors.get(0)?.terminal) throw new CommandError("missing filename");
+  const inputs: ReturnType<typeof inputOf>[] = [];
+  for (const path of paths.length > 0 ? paths : ["-"]) {
+    const input = await attempt(process, path, () => {
+      if (path !== "-" && process.files.kind(path) === "directory") throw new SystemError("EISDIR");
+      return inputOf(process, path);
+    });
+    if (input) inputs.push(input);
+  }
+  if (inputs.length === 0) return 1;
+  const name = paths.length === 1 && paths[0] !== "-" ? paths[0] : "";
+  const pager = new LessPager({ name, hasNumbers: options.has("N"), isCut: options.has("S"), ignoreCase: options.has("i") || options.has("I") });
+  for (const start of starts) for (const key of start.slice(1)) pager.press(key);
+  return Promise.race([load(process, inputs, pager), pager.begun.then(() => runFullScreen(process, terminal, pager))]);
+};

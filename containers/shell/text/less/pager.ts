@@ -1,0 +1,229 @@
+/** Less: shows a text page by page, while it still arrives. */
+import type { WindowSize } from "../../../container.js";
+import type { FullScreen, Picture } from "../../terminal/full-screen.js";
+import { endFitting, textWidth } from "../../terminal/width.js";
+import { rowOf } from "../editors/characters.js";
+import { type LineSearch, regexSearch, toRegexText } from "../editors/find.js";
+import { isAbove, type TextRow, TextRows } from "../editors/rows.js";
+import { Regex, RegexError } from "../regex.js";
+
+const TAB = 8;
+/** How many lines are read before the user gets there. */
+const AHEAD = 1000;
+
+interface LessOptions {
+  readonly name: string;
+  readonly hasNumbers: boolean;
+  /** Long lines are cut. */
+  readonly isCut: boolean;
+  readonly ignoreCase: boolean;
+}
+
+export class LessPager implements FullScreen {
+  status: number | undefined;
+  readonly lines: string[] = [];
+  private isComplete = false;
+  private top: TextRow = { line: 0, row: 0 };
+  private message = "";
+  /** A search or a number, as far as it is typed. */
+  private typed = "";
+  private search: { readonly find: LineSearch; readonly text: string; readonly isBackward: boolean } | undefined;
+  private size: WindowSize = { columns: 80, rows: 24 };
+  /** What waits for the rest of the text. */
+  private awaited: (() => void) | undefined;
+  private wake = (): void => {};
+  private begin = (): void => {};
+  /** Resolves when there is something to show. */
+  readonly begun = new Promise<void>((resolve) => {
+    this.begin = resolve;
+  });
+  private show = (): void => {};
+
+  constructor(private readonly options: LessOptions) {
+    this.message = options.name === "" ? "" : `\x1b[7m${options.name}\x1b[27m`;
+  }
+
+  attach(show: () => void): void {
+    this.show = show;
+    // more of the text may have arrived since the first picture
+    show();
+  }
+
+  /** More of the text has arrived. Returns a promise when the user does not need the rest yet. */
+  add(lines: readonly string[]): Promise<void> | undefined {
+    const isShort = this.lines.length < this.top.line + this.height;
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: colours
+    for (const line of lines) this.lines.push(line.replace(/\x1b\[[\d;]*[mK]|\r$/g, ""));
+    this.begin();
+    if (isShort) this.show();
+    if (this.needsMore) return undefined;
+    return new Promise((resolve) => {
+      this.wake = resolve;
+    });
+  }
+
+  /** The text is whole. */
+  finish(): void {
+    this.isComplete = true;
+    const { awaited } = this;
+    this.awaited = undefined;
+    awaited?.();
+    this.begin();
+    this.show();
+  }
+
+  press(key: string): void {
+    this.message = "";
+    if (this.typed !== "" && this.type(key)) return;
+    const count = this.typed === "" ? undefined : Number(this.typed);
+    this.typed = "";
+    if (/^[/?:\d]$/.test(key)) this.typed = key;
+    else if (key === "^C") this.awaited = undefined;
+    else if (Object.hasOwn(KEYS, key)) KEYS[key](this, count);
+    if (this.needsMore) this.wake();
+  }
+
+  picture(size: WindowSize): Picture {
+    this.size = size;
+    const { height, rows } = this;
+    const text: string[] = [];
+    for (let { line, row } = this.top; text.length < height && line < this.lines.length; line++, row = 0) {
+      const starts = rows.starts(line).slice(0, this.options.isCut ? 1 : undefined);
+      const hits = this.search?.find(this.lines[line]) ?? [];
+      const isMarked = hits.length === 0 ? undefined : (column: number): boolean => hits.some(([from, to]) => column >= from && column < to);
+      for (let i = row; i < starts.length && text.length < height; i++) {
+        const number = this.options.hasNumbers ? `${i === 0 ? String(line + 1).padStart(7) : " ".repeat(7)} ` : "";
+        const from = starts[i].column;
+        const width = (starts[i + 1]?.column ?? from + rows.width) - from;
+        text.push(number + rowOf(this.lines[line], { from, width, tab: TAB, start: starts[i], ...(isMarked ? { isMarked } : {}) }));
+      }
+    }
+    while (text.length < height) text.push("~");
+    const prompt = this.typed || this.message || (this.awaited ? "Waiting for data... (^C to abort)" : this.isAtEnd ? "\x1b[7m(END)\x1b[27m" : ":");
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: the colours of the prompt take no room
+    const width = textWidth(prompt.replace(/\x1b\[\d+m/g, ""));
+    return { rows: [...text, width < size.columns ? prompt : endFitting(prompt, size.columns - 1)], cursor: [height, Math.min(size.columns - 1, width)] };
+  }
+
+  say(message: string): void {
+    this.message = message;
+  }
+
+  leave(): void {
+    this.status = 0;
+  }
+
+  get height(): number {
+    return Math.max(1, this.size.rows - 1);
+  }
+
+  /** Moves by rows, and not past the last page. */
+  move(by: number): void {
+    if (this.lines.length === 0) return;
+    const { rows } = this;
+    const to = by < 0 ? rows.up(this.top, -by) : rows.down(this.top, by);
+    const last = rows.up(rows.end, this.height - 1);
+    this.top = isAbove(last, to) ? (by < 0 ? to : isAbove(this.top, last) ? last : this.top) : to;
+  }
+
+  /** The line counts from 1. */
+  goTo(line: number): void {
+    this.top = { line: Math.max(0, Math.min(line, this.lines.length) - 1), row: 0 };
+  }
+
+  goToEnd(): void {
+    this.whenComplete(() => {
+      if (this.lines.length > 0) this.top = this.rows.up(this.rows.end, this.height - 1);
+    });
+  }
+
+  next(isReversed = false): void {
+    const { search, lines } = this;
+    if (!search) {
+      this.message = "No previous regular expression";
+      return;
+    }
+    const by = search.isBackward === isReversed ? 1 : -1;
+    for (let line = this.top.line + by; line >= 0 && line < lines.length; line += by)
+      if (search.find(lines[line]).length > 0) {
+        this.top = { line, row: 0 };
+        return;
+      }
+    if (by > 0 && !this.isComplete) this.whenComplete(() => this.next(isReversed));
+    else this.message = "Pattern not found";
+  }
+
+  private get needsMore(): boolean {
+    return this.awaited !== undefined || this.lines.length < this.top.line + AHEAD;
+  }
+
+  private get rows(): TextRows {
+    return new TextRows(this.lines, Math.max(1, this.size.columns - (this.options.hasNumbers ? 8 : 0)), TAB);
+  }
+
+  private get isAtEnd(): boolean {
+    if (!this.isComplete) return false;
+    return this.lines.length === 0 || !isAbove(this.top, this.rows.up(this.rows.end, this.height - 1));
+  }
+
+  private whenComplete(run: () => void): void {
+    if (this.isComplete) run();
+    else this.awaited = run;
+  }
+
+  /** True: the key belongs to what is being typed. */
+  private type(key: string): boolean {
+    const isNumber = /^\d/.test(this.typed);
+    if (key === "backspace") this.typed = this.typed.slice(0, -1);
+    else if (key === "^C" || key === "^G") this.typed = "";
+    else if (isNumber ? /^\d$/.test(key) : [...key].length === 1) this.typed += key;
+    else if (!isNumber && key === "enter") this.enter();
+    else return !isNumber;
+    return true;
+  }
+
+  private enter(): void {
+    const [mark, text] = [this.typed[0], this.typed.slice(1)];
+    this.typed = "";
+    if (mark === ":") {
+      if (text === "q") this.status = 0;
+      else this.goTo(Number(text) || 1);
+      return;
+    }
+    try {
+      const wanted = text || this.search?.text;
+      const isBackward = mark === "?";
+      const { ignoreCase } = this.options;
+      if (wanted) this.search = { find: regexSearch(new Regex(toRegexText(wanted), { extended: true, ignoreCase })), text: wanted, isBackward };
+      // the search begins with the first line that is shown
+      if (!isBackward && this.search?.find(this.lines[this.top.line] ?? "").length) return;
+      this.next();
+    } catch (error) {
+      if (!(error instanceof RegexError)) throw error;
+      this.message = error.message;
+    }
+  }
+}
+
+const page = (pager: LessPager): number => pager.height;
+const half = (pager: LessPager): number => Math.ceil(pager.height / 2);
+const HELP = "q: leave  Space, b: next page, last page  /: search, n: go on  g, G: begin, end";
+
+const KEYS: Readonly<Record<string, (pager: LessPager, count: number | undefined) => void>> = Object.fromEntries(
+  (
+    [
+      ["q Q", (pager) => pager.leave()],
+      ["j e enter down ^N ^E ^J", (pager, count = 1) => pager.move(count)],
+      ["k y up ^P ^Y ^K", (pager, count = 1) => pager.move(-count)],
+      ["space f z ^F ^V page-down", (pager, count) => pager.move(count ?? page(pager))],
+      ["b w ^B page-up", (pager, count) => pager.move(-(count ?? page(pager)))],
+      ["d ^D", (pager, count) => pager.move(count ?? half(pager))],
+      ["u ^U", (pager, count) => pager.move(-(count ?? half(pager)))],
+      ["g < home first-line", (pager, count = 1) => pager.goTo(count)],
+      ["G > end last-line", (pager, count) => (count === undefined ? pager.goToEnd() : pager.goTo(count))],
+      ["n", (pager) => pager.next()],
+      ["N", (pager) => pager.next(true)],
+      ["h H", (pager) => pager.say(HELP)],
+    ] satisfies (readonly [string, (pager: LessPager, count: number | undefined) => void])[]
+  ).flatMap(([names, act]) => names.split(" ").map((name) => [name === "space" ? " " : name.replace("-", " "), act])),
+);

@@ -1,0 +1,59 @@
+/** The types of a sed script. Texts are bytes, see containers/shell/text/bytes.ts. */
+import type { Regex } from "../regex.js";
+
+export type SedAddress =
+  | { readonly kind: "line"; readonly line: number }
+  | { readonly kind: "last" }
+  /** Without an expression, the last used one applies. */
+  | { readonly kind: "regex"; readonly regex: Regex | undefined }
+  /** `FIRST~STEP` */
+  | { readonly kind: "step"; readonly first: number; readonly step: number }
+  /** `,+N` */
+  | { readonly kind: "more"; readonly lines: number }
+  /** `,~N` */
+  | { readonly kind: "multiple"; readonly of: number };
+
+export type CaseChange = "U" | "L" | "u" | "l" | "E";
+export type ReplacementPart = string | { readonly group: number } | { readonly change: CaseChange };
+
+export interface Substitution {
+  readonly regex: Regex | undefined;
+  readonly parts: readonly ReplacementPart[];
+  readonly isGlobal: boolean;
+  /** The number of the first match to replace. */
+  readonly nth: number;
+  readonly prints: boolean;
+  readonly file?: string;
+}
+
+/** Continues at another command. */
+export interface Jump {
+  readonly name: "{" | "b" | "t" | "T";
+  to: number;
+}
+export interface TextAction {
+  readonly name: "a" | "i" | "c";
+  readonly text: string;
+}
+export interface FileAction {
+  readonly name: "r" | "w";
+  readonly file: string;
+}
+
+export type Action =
+  | Jump
+  | TextAction
+  | FileAction
+  | { readonly name: "}" | "=" | "d" | "D" | "g" | "G" | "h" | "H" | "l" | "n" | "N" | "p" | "P" | "x" | "z" | "F" }
+  | { readonly name: "q" | "Q"; readonly code: number }
+  | { readonly name: "s"; readonly substitution: Substitution }
+  | { readonly name: "y"; readonly map: ReadonlyMap<string, string> };
+
+export interface SedCommand {
+  readonly from?: SedAddress;
+  readonly to?: SedAddress;
+  readonly isInverse: boolean;
+  readonly action: Action;
+  /** The index of the command, under which a run stores its state. */
+  readonly index: number;
+}

@@ -1,0 +1,86 @@
+/** What the controller does to the Jobs of a CronJob. Source: pkg/controller/cronjob/injection.go. */
+import type { Informer, ResourceClient } from "../../client/client.js";
+import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
+import type { CronJob, Job } from "../../client/api.js";
+import { isAlreadyExists, isNamespaceTerminating, errorMessage } from "../../client/errors.js";
+import { controllerOf } from "../../client/helpers/pod-template.js";
+import { parseTime } from "../../client/helpers/time.js";
+import { endOf, jobName, jobOf } from "./plan.js";
+import { zoneOf } from "./schedule.js";
+
+/** Writes an Event about the CronJob. */
+export type TellCronJobEvent = (type: "Normal" | "Warning", reason: string, message: string) => void;
+
+interface JobControl {
+  remove(job: Job, status: CronJobStatus, tell: TellCronJobEvent): Promise<[CronJobStatus, boolean]>;
+  follow(children: readonly Job[], before: CronJobStatus, tell: TellCronJobEvent): CronJobStatus;
+  create(cronJob: CronJob, at: number, status: CronJobStatus, tell: TellCronJobEvent): Promise<Job | undefined>;
+}
+
+export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<Job>): JobControl {
+  /** Deletes a Job with its pods. Returns the status without it, or the old status when that fails. */
+  const remove = async (job: Job, status: CronJobStatus, tell: TellCronJobEvent): Promise<[CronJobStatus, boolean]> => {
+    try {
+      await jobClient.delete(job.metadata.namespace ?? "", job.metadata.name ?? "", { propagationPolicy: "Background" });
+    } catch (error) {
+      tell("Warning", "FailedDelete", `Deleted job: ${errorMessage(error)}`);
+      return [status, false];
+    }
+    tell("Normal", "SuccessfulDelete", `Deleted job ${job.metadata.name}`);
+    return [withoutActive(status, job.metadata.uid), true];
+  };
+
+  /** Updates the status for the Jobs that exist. */
+  const follow = (children: readonly Job[], before: CronJobStatus, tell: TellCronJobEvent): CronJobStatus => {
+    let status = before;
+    for (const job of children) {
+      const { name, uid } = job.metadata;
+      const listed = status.active?.some((ref) => ref.uid === uid) ?? false;
+      const end = endOf(job);
+      if (!end) {
+        if (!listed) tell("Warning", "UnexpectedJob", `Saw a job that the controller did not create or forgot: ${name}`);
+        continue;
+      }
+      if (listed) {
+        status = withoutActive(status, uid);
+        tell("Normal", "SawCompletedJob", `Saw completed job: ${name}, condition: ${end}`);
+      }
+      const ended = end === "Complete" ? job.status?.completionTime : undefined;
+      if (ended && (parseTime(ended) ?? 0) > (parseTime(status.lastSuccessfulTime) ?? Number.NEGATIVE_INFINITY))
+        status = { ...status, lastSuccessfulTime: ended };
+    }
+    for (const ref of status.active ?? []) {
+      if (children.some((job) => job.metadata.uid === ref.uid) || jobs.get(ref.namespace ?? "", ref.name ?? "")) continue;
+      tell("Normal", "MissingJob", `Active job went missing: ${ref.name}`);
+      status = withoutActive(status, ref.uid);
+    }
+    return status;
+  };
+
+  /** Makes the Job of one start. Returns undefined where the name belongs to another owner's Job, or where the status has the Job already. */
+  const create = async (cronJob: CronJob, at: number, status: CronJobStatus, tell: TellCronJobEvent): Promise<Job | undefined> => {
+    const { namespace = "" } = cronJob.metadata;
+    try {
+      const job = await jobClient.create(namespace, jobOf(cronJob, at, zoneOf(cronJob)));
+      tell("Normal", "SuccessfulCreate", `Created job ${job.metadata.name}`);
+      return job;
+    } catch (error) {
+      if (isAlreadyExists(error)) {
+        const job = await jobClient.get(namespace, jobName(cronJob, at));
+        const known = status.active?.some((ref) => ref.uid === job.metadata.uid) ?? false;
+        return controllerOf(job)?.uid === cronJob.metadata.uid && !known ? job : undefined;
+      }
+      if (!isNamespaceTerminating(error)) tell("Warning", "FailedCreate", `Error creating job: ${errorMessage(error)}`);
+      throw error;
+    }
+  };
+
+  return { remove, follow, create };
+}
+
+/** The status without `active` when no Job is active: the list is absent then, not empty. */
+function withoutActive(status: CronJobStatus, uid: string | undefined): CronJobStatus {
+  const { active = [], ...rest } = status;
+  const left = active.filter((ref) => ref.uid !== uid);
+  return left.length > 0 ? { ...rest, active: left } : rest;
+}

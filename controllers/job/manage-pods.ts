@@ -1,0 +1,89 @@
+/** What the controller does to the pods of a Job. Source: pkg/controller/job/job_controller.go manageJob, deleteActivePods. */
+import type { Client, Informer, ResourceClient } from "../../client/client.js";
+import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
+import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
+import { JOBS, type Job, PODS, type Pod } from "../../client/api.js";
+import { isNotFound, ignoreErrors } from "../../client/errors.js";
+import { createPodControl } from "../runtime/pod-control.js";
+import { controllerOf } from "../../client/helpers/pod-template.js";
+import { isPodReady } from "../../client/helpers/pod-util.js";
+import { slowStartBatch } from "../runtime/slow-start.js";
+import type { EventRecorder } from "../../client/component/types.js";
+import type { JobPlan } from "./plan.js";
+import { JOB, podOf } from "./pod-of.js";
+import { FINALIZER, isTracked } from "./pods.js";
+import type { Survey } from "./survey.js";
+
+/** Removes the tracking finalizer from a pod. A pod that is gone is no error. */
+export async function untrack(pods: ResourceClient<Pod>, pod: Pod): Promise<void> {
+  if (!isTracked(pod)) return;
+  const patch = { metadata: { "$deleteFromPrimitiveList/finalizers": [FINALIZER] } };
+  await pods.patch(pod.metadata.namespace ?? "", pod.metadata.name ?? "", "application/strategic-merge-patch+json", patch).catch(ignoreErrors(isNotFound));
+}
+
+export const firstFailure = (results: readonly PromiseSettledResult<unknown>[]): unknown => results.find((r) => r.status === "rejected")?.reason;
+
+/** What was changed by acting on a plan. */
+export interface ManagedPods {
+  readonly active: number;
+  readonly ready: number;
+  readonly terminating: number;
+  readonly failure: unknown;
+}
+
+interface JobPods {
+  /** The pods of a Job; adopts matching pods without an owner. */
+  list(job: Job): Promise<Pod[]>;
+  remove(job: Job, seen: Survey, condemned: readonly Pod[], release: boolean): Promise<ManagedPods>;
+  manage(job: Job, seen: Survey, plan: JobPlan): Promise<ManagedPods>;
+}
+
+export function createJobPods(client: Client, pods: Informer<Pod>, recorder: EventRecorder): JobPods {
+  const jobClient = client.resource<Job>(JOBS);
+  const podClient = client.resource<Pod>(PODS);
+  const podControl = createPodControl(podClient, recorder, JOB);
+  addControllerIndex(pods);
+
+  /** Deletes pods; with `release` it also removes their finalizer, so that they are not counted. */
+  const remove = async (job: Job, seen: Survey, condemned: readonly Pod[], release: boolean): Promise<ManagedPods> => {
+    const results = await Promise.allSettled(
+      condemned.map(async (pod) => {
+        if (release) await untrack(podClient, pod);
+        await podControl.delete(job, pod.metadata.name ?? "");
+      }),
+    );
+    const gone = condemned.filter((_, i) => results[i]?.status === "fulfilled");
+    return {
+      active: seen.active.length - gone.length,
+      ready: seen.ready - gone.filter(isPodReady).length,
+      terminating: seen.terminating + gone.length,
+      failure: firstFailure(results),
+    };
+  };
+
+  const manage = async (job: Job, seen: Survey, { delete: condemned, create, indexes }: JobPlan): Promise<ManagedPods> => {
+    if (condemned.length > 0) return remove(job, seen, condemned, true);
+    const { ready, terminating } = seen;
+    const { successes, errors } = await slowStartBatch(create, (i) => {
+      const index = indexes?.[i];
+      return podControl.create(job, podOf(job, index, index === undefined ? undefined : seen.indexes?.awaited.get(index)));
+    });
+    return { active: seen.active.length + successes, ready, terminating, failure: errors[0] };
+  };
+
+  const list = (job: Job): Promise<Pod[]> => {
+    const { namespace = "", name = "", uid = "" } = job.metadata;
+    return claimObjects({
+      owner: job,
+      gvk: JOB,
+      selector: labelSelectorAsSelector(job.spec.selector as Parameters<typeof labelSelectorAsSelector>[0]),
+      kind: "Pod",
+      candidates: [...ownedBy(pods, uid).filter((pod) => controllerOf(pod)?.kind === "Job"), ...orphans(pods, namespace)],
+      resource: podClient,
+      finalizer: FINALIZER,
+      fresh: () => jobClient.get(namespace, name),
+    });
+  };
+
+  return { list, remove, manage };
+}

@@ -1,0 +1,70 @@
+/** Counts the pods of a Job that have ended, each once. Source: pkg/controller/job/job_controller.go trackJobStatusAndRemoveFinalizers. */
+import type { ResourceClient } from "../../client/client.js";
+import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
+import type { Job, Pod } from "../../client/api.js";
+import { canonicalJson } from "../runtime/hash.js";
+import { firstFailure, untrack } from "./manage-pods.js";
+import type { Survey } from "./survey.js";
+import { count, finish, type Tracking, trackedUids } from "./track.js";
+
+/** The status as it is stored, without counters that are zero. */
+function tidy(status: JobStatus): JobStatus {
+  const { active, succeeded, failed, ...rest } = status;
+  return { ...rest, ...(active ? { active } : {}), ...(succeeded ? { succeeded } : {}), ...(failed ? { failed } : {}) };
+}
+
+type TellJobEvent = (job: Job, type: "Normal" | "Warning", reason: string, message: string) => void;
+
+/** Writes the status, removes finalizers, and writes the status again, so that each pod is counted once. `onSaved`: called when the first status is stored. */
+type TrackStatus = (job: Job, seen: Survey, tracking: Tracking, onSaved: () => void) => Promise<void>;
+
+export function createStatusTracker(jobClient: ResourceClient<Job>, podClient: ResourceClient<Pod>, tell: TellJobEvent): TrackStatus {
+  /** Writes the status of a Job. Where a client wrote in between, this fails, and the controller looks at the Job again. */
+  const write = async (job: Job, status: JobStatus): Promise<Job> => {
+    const { namespace = "", name = "", uid, resourceVersion } = job.metadata;
+    return jobClient.modify(
+      namespace,
+      name,
+      (current) => {
+        if (current.metadata.uid !== uid || current.metadata.resourceVersion !== resourceVersion) throw new Error("the job has been modified");
+        return { ...current, status: tidy(status) };
+      },
+      { subresource: "status" },
+    );
+  };
+
+  const tellFinish = (job: Job, { type, reason = "", message = "" }: JobCondition): void => {
+    if (type !== "Complete") tell(job, "Warning", reason, message);
+    else {
+      if (job.spec.completions !== undefined && (job.status?.succeeded ?? 0) > job.spec.completions)
+        tell(job, "Warning", "TooManySucceededPods", "Too many succeeded pods running after completion count reached");
+      tell(job, "Normal", "Completed", "Job completed");
+    }
+  };
+
+  return async (job, seen, { status, release, final, more }, onSaved) => {
+    let current = job;
+    let written = tidy(job.status ?? {});
+    const save = async (next: JobStatus): Promise<void> => {
+      const tidied = tidy(next);
+      if (canonicalJson(tidied) === canonicalJson(written)) return;
+      current = await write(current, tidied);
+      written = tidied;
+    };
+    const before = current;
+    await save(status);
+    if (current !== before) onSaved();
+    const results = await Promise.allSettled(release.map((pod) => untrack(podClient, pod)));
+    const tracked = trackedUids(seen.pods);
+    for (const [i, pod] of release.entries()) if (results[i]?.status === "fulfilled") tracked.delete(pod.metadata.uid ?? "");
+    const counted = count(status, tracked);
+    const failure = firstFailure(results);
+    if (failure !== undefined) {
+      await save(counted);
+      throw failure;
+    }
+    const finished = final && !more ? finish(counted, final, status.terminating ?? 0) : undefined;
+    await save(finished ?? counted);
+    if (finished && final) tellFinish(current, final);
+  };
+}

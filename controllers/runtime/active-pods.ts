@@ -1,0 +1,29 @@
+/** Which of a controller's pods are deleted first. Source: pkg/controller/controller_utils.go ActivePods. */
+import type { Pod } from "../../client/api.js";
+import { isPodReady, maxRestarts, podReadyTime } from "../../client/helpers/pod-util.js";
+import { parseTime } from "../../client/helpers/time.js";
+
+const PHASES: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 };
+const phaseRank = (pod: Pod): number => PHASES[pod.status?.phase ?? ""] ?? 0;
+
+/** Later first; an unknown time is later than any. */
+const laterFirst = (a: number | undefined, b: number | undefined): number => (b ?? Number.POSITIVE_INFINITY) - (a ?? Number.POSITIVE_INFINITY) || 0;
+
+/** Unassigned before assigned, pending before running, not ready before ready. */
+export const byProgress = (a: Pod, b: Pod): number =>
+  Number(Boolean(a.spec.nodeName)) - Number(Boolean(b.spec.nodeName)) || phaseRank(a) - phaseRank(b) || Number(isPodReady(a)) - Number(isPodReady(b));
+
+/** Often restarted first. */
+export function byRestarts(a: Pod, b: Pod): number {
+  const [restartsA, restartsB] = [maxRestarts(a), maxRestarts(b)];
+  return restartsB.regular - restartsA.regular || restartsB.sidecar - restartsA.sidecar;
+}
+
+const compare = (a: Pod, b: Pod): number =>
+  byProgress(a, b) ||
+  (isPodReady(a) ? laterFirst(podReadyTime(a), podReadyTime(b)) : 0) ||
+  byRestarts(a, b) ||
+  laterFirst(parseTime(a.metadata.creationTimestamp), parseTime(b.metadata.creationTimestamp));
+
+/** The pods in the order of deletion: unassigned, pending, not ready, newly ready, often restarted, young. */
+export const sortPodsForDeletion = (pods: readonly Pod[]): Pod[] => [...pods].sort(compare);

@@ -1,0 +1,22 @@
+import { CHANGES_ONLY, type Informer } from "../../../client/client.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { keyOf } from "../../../client/api.js";
+import { indexServices, labelsChanged, podEndpointsChanged } from "./pods.js";
+
+/** Adds a service's key whenever the service changes, or a pod that it selects or has selected. Returns a function that stops this. */
+export function watchServicesAndPods(services: Informer, pods: Informer, add: (key: string) => void): (() => void)[] {
+  const servicesOf = indexServices(services);
+  const serviceMoved = (service: KubeObject): void => add(keyOf(service));
+  const podMoved = (pod: KubeObject): void => {
+    for (const service of servicesOf(pod)) serviceMoved(service);
+  };
+  const update = (pod: KubeObject, old: KubeObject): void => {
+    if (!podEndpointsChanged(pod, old)) return;
+    if (labelsChanged(pod, old)) podMoved(old);
+    podMoved(pod);
+  };
+  return [
+    services.handle({ canWait: true, add: serviceMoved, update: serviceMoved, delete: serviceMoved }),
+    pods.handle({ add: podMoved, update, delete: podMoved }, CHANGES_ONLY),
+  ];
+}

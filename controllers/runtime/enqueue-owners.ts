@@ -1,0 +1,49 @@
+/** Which owners a change of their dependents concerns. Source: addPod, updatePod, deletePod and resolveControllerRef of the workload controllers. */
+import type { Informer, InformerHandler } from "../../client/client.js";
+import { matchesLabelSelector } from "../../api/kinds/labels.js";
+import type { LabelSelector } from "../../api/kinds/validation/metadata.js";
+import { type KubeObject, keyOf } from "../../client/api.js";
+import { controllerOf } from "../../client/helpers/pod-template.js";
+
+/** The object that manages `dependent`, if it is of this kind and no other object has its name now. */
+export function resolveControllerRef<T extends KubeObject>(owners: Informer<T>, kind: string, dependent: KubeObject): T | undefined {
+  const ref = controllerOf(dependent);
+  const owner = ref?.kind === kind ? owners.get(dependent.metadata.namespace ?? "", ref.name) : undefined;
+  return owner?.metadata.uid === ref?.uid ? owner : undefined;
+}
+
+interface EnqueueOwnersOptions<T extends KubeObject> {
+  readonly owners: Informer<T>;
+  readonly kind: string;
+  selectorOf(owner: T): LabelSelector | undefined;
+  /** Puts an owner into the queue. */
+  wake(key: string): void;
+}
+
+/** Wakes the owner of a dependent that has changed. An orphan wakes all owners that may adopt it. */
+export function enqueueOwnersHandler<T extends KubeObject>({
+  owners,
+  kind,
+  selectorOf,
+  wake,
+}: EnqueueOwnersOptions<T>): Required<Omit<InformerHandler<KubeObject>, "canWait">> {
+  const wakeController = (dependent: KubeObject): void => {
+    const owner = resolveControllerRef(owners, kind, dependent);
+    if (owner) wake(keyOf(owner));
+  };
+  const look = (dependent: KubeObject): void => {
+    const { namespace, labels = {} } = dependent.metadata;
+    if (controllerOf(dependent)) wakeController(dependent);
+    else if (Object.keys(labels).length > 0)
+      for (const owner of owners.list(namespace)) if (matchesLabelSelector(selectorOf(owner), labels)) wake(keyOf(owner));
+  };
+  return {
+    add: look,
+    update(dependent, old) {
+      const [now, before] = [controllerOf(dependent), controllerOf(old)];
+      if (before && before.uid !== now?.uid) wakeController(old);
+      if (now || before || dependent.metadata.labels !== old.metadata.labels) look(dependent);
+    },
+    delete: wakeController,
+  };
+}

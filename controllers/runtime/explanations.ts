@@ -1,0 +1,64 @@
+/** Common texts of controllers about pods that they wait for. */
+import type { Pod } from "../../client/api.js";
+import { errorMessage } from "../../client/errors.js";
+import type { NamedObject, DecisionStatement } from "../../client/component/journal.js";
+import { type Phrase, verbatim, say } from "../../client/component/phrase.js";
+import { isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
+
+/** Most objects that one statement names. */
+export const MAX_NAMES_SHOWN = 3;
+
+/** What the user can do about a write that the API refused. The controller also tries it again. */
+export function adviceForRejectedWrite(error: unknown): Phrase {
+  const message = errorMessage(error);
+  const [, quota] = /exceeded quota: ([^,]+),/.exec(message) ?? [];
+  const way = quota ? say`quota ${quota} has room for it` : / not found$/.test(message) ? say`what is missing is created` : say`the API accepts it`;
+  return say`${way}; it is tried again, at growing intervals`;
+}
+
+export const podRef = (pod: Pod): NamedObject => ({ kind: "Pod", namespace: pod.metadata.namespace, name: pod.metadata.name ?? "" });
+
+/** The first names, and the number of the others. */
+export const formatNameList = (names: readonly (string | undefined)[]): Phrase =>
+  names.length <= MAX_NAMES_SHOWN ? verbatim(names.join(", ")) : say`${names.slice(0, MAX_NAMES_SHOWN).join(", ")} and ${names.length - MAX_NAMES_SHOWN} more`;
+
+/** The text about an owner's pods of which none is available. At least one pod is given. */
+export function explainUnavailablePods(pods: readonly Pod[], minReadySeconds: number): Pick<DecisionStatement, "because" | "waitsFor" | "unblocks" | "next"> {
+  const unready = pods.filter((pod) => !isPodReady(pod));
+  const which = unready.length > 0 ? unready : pods;
+  const are = which.length === 1 ? "is" : "are";
+  const waitsFor = which.slice(0, MAX_NAMES_SHOWN).map(podRef);
+  if (unready.length > 0)
+    return {
+      because: say`${formatNameList(which.map((pod) => pod.metadata.name))} ${are} not Ready`,
+      waitsFor,
+      unblocks: which.length === 1 ? say`it is Ready` : say`they are Ready`,
+    };
+  const since = podReadyTime(which[0]);
+  return {
+    because: say`${formatNameList(which.map((pod) => pod.metadata.name))} ${which.length === 1 ? "has" : "have"} not been Ready for minReadySeconds (${minReadySeconds}) yet`,
+    waitsFor,
+    unblocks: say`that time has passed`,
+    ...(since === undefined ? {} : { next: { what: say`available`, at: since + minReadySeconds * 1000 } }),
+  };
+}
+
+/** The text about an object that is deleted only after its dependents. `left`: the dependents, at least one; `name` and `verb`: the words for them. */
+export function explainBlockedDeletion(
+  about: NamedObject,
+  left: readonly NamedObject[],
+  name: (one: NamedObject) => string,
+  verb: readonly [one: Phrase, several: Phrase],
+  rule: Phrase,
+): DecisionStatement {
+  const waitsFor = left.slice(0, MAX_NAMES_SHOWN);
+  const isOne = left.length === 1;
+  return {
+    about,
+    state: say`is not gone`,
+    because: say`${waitsFor.map(name).join(", ")}${left.length > MAX_NAMES_SHOWN ? say` and others` : ""} ${verb[isOne ? 0 : 1]}`,
+    rule,
+    waitsFor,
+    unblocks: isOne ? say`it is gone` : say`they are gone`,
+  };
+}

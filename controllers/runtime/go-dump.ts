@@ -1,0 +1,100 @@
+/**
+ * A value as Go's spew prints its struct: `(v1.PodTemplateSpec){ObjectMeta:(v1.ObjectMeta){Name:(string) …`. The hashes in the names of ReplicaSets and
+ * revisions are made of this text. Source: k8s.io/utils/dump ForHash.
+ */
+import { bareName, goType, mustStruct } from "../../api/kinds/schema/index.js";
+import type { FieldFact, TypeRef } from "../../api/kinds/schema/types.js";
+import { parseQuantity, type Quantity } from "../../api/machinery/quantity.js";
+
+type StructFields = Readonly<Record<string, unknown>>;
+
+const NIL = "<nil>";
+
+/** Prints the struct of a definition name (`io.k8s.api.core.v1.PodTemplateSpec`), with its type first. */
+export const goDump = (struct: string, value: object): string => `(${goType({ k: "struct", name: struct })})${dumpStruct(struct, value as StructFields)}`;
+
+function dumpStruct(name: string, value: StructFields): string {
+  const { fields } = mustStruct(name);
+  const out: string[] = [];
+  for (let i = 0; i < fields.length; i++) {
+    const { inlineOf } = fields[i];
+    if (inlineOf === undefined) {
+      out.push(dumpField(fields[i], value));
+      continue;
+    }
+    // an embedded struct is a field of its own in Go
+    const inner: string[] = [];
+    for (; fields[i]?.inlineOf === inlineOf; i++) inner.push(dumpField(fields[i], value));
+    i--;
+    out.push(`${bareName(inlineOf)}:(${goType({ k: "struct", name: inlineOf })}){${inner.join(" ")}}`);
+  }
+  return `{${out.join(" ")}}`;
+}
+
+/** `Name:(type)` of each printed field, and the text for an unset field: a cache of most of the text. */
+const labels = new WeakMap<FieldFact, readonly [label: string, unset: string]>();
+
+function dumpField(field: FieldFact, value: StructFields): string {
+  const { name, go, type, pointer } = field;
+  let known = labels.get(field);
+  if (!known) {
+    const label = `${go}:(${pointer ? "*" : ""}${goType(type)})`;
+    known = [label, label + (pointer ? NIL : dumpValue(type, undefined))];
+    labels.set(field, known);
+  }
+  const given = value[name];
+  return given === undefined || given === null ? known[1] : known[0] + dumpValue(type, given);
+}
+
+function dumpValue(type: TypeRef, value: unknown): string {
+  switch (type.k) {
+    case "scalar":
+      return String(value ?? (type.name === "string" ? "" : type.name === "bool" ? false : 0));
+    case "special":
+      return dumpSpecialType(type.name, value);
+    case "struct":
+      return dumpStruct(type.name, (value ?? {}) as StructFields);
+    case "list":
+      return Array.isArray(value) ? `[${value.map((item) => dumpValue(type.of, item)).join(" ")}]` : NIL;
+    case "map": {
+      if (value === undefined || value === null) return NIL;
+      const entries = Object.entries(value as StructFields).sort(([a], [b]) => (a < b ? -1 : 1));
+      return `map[${entries.map(([key, item]) => `${key}:${dumpValue(type.of, item)}`).join(" ")}]`;
+    }
+  }
+}
+
+/** Seconds from the year 1, where Go's clock begins, to 1970. */
+const UNIX_EPOCH = 62135596800;
+
+function dumpSpecialType(name: string, value: unknown): string {
+  switch (name) {
+    case "IntOrString":
+      return typeof value === "string"
+        ? `{Type:(intstr.Type)1 IntVal:(int32)0 StrVal:(string)${value}}`
+        : `{Type:(intstr.Type)0 IntVal:(int32)${value ?? 0} StrVal:(string)}`;
+    case "Quantity":
+      return value === undefined || value === null ? dumpQuantity({ unscaled: 0n, scale: 0, format: "" }) : dumpQuantity(parseQuantity(String(value)));
+    case "Time": {
+      const seconds = typeof value === "string" ? Date.parse(value) / 1000 + UNIX_EPOCH : 0;
+      return `{Time:(time.Time){wall:(uint64)0 ext:(int64)${seconds} loc:(*time.Location)${NIL}}}`;
+    }
+    default:
+      // Real templates have no other types. The text need not be Go's, but must be the same for the same value.
+      return value === undefined ? NIL : JSON.stringify(value);
+  }
+}
+
+const WORD = 1n << 64n;
+
+/** The fields of a quantity in Go: an int64 and a scale where they can hold it, else a number of any size, in billionths. */
+function dumpQuantity({ unscaled, scale, format, text = "", big }: Omit<Quantity, "format"> & { readonly format: string }): string {
+  const small = big ? "{value:(int64)0 scale:(resource.Scale)0}" : `{value:(int64)${unscaled} scale:(resource.Scale)${scale}}`;
+  return `{i:(resource.int64Amount)${small} d:(resource.infDecAmount){Dec:(*inf.Dec)${big ? dumpBigDecimal(unscaled * 10n ** BigInt(scale + 9)) : NIL}} s:(string)${text} Format:(resource.Format)${format}}`;
+}
+
+function dumpBigDecimal(billionths: bigint): string {
+  const words: bigint[] = [];
+  for (let rest = billionths < 0n ? -billionths : billionths; rest > 0n; rest /= WORD) words.push(rest % WORD);
+  return `{unscaled:(big.Int){neg:(bool)${billionths < 0n} abs:(big.nat)[${words.join(" ")}]} scale:(inf.Scale)9}`;
+}

@@ -1,0 +1,55 @@
+/** Finds objects by their labels without a look at all objects of their namespace, which can have thousands of workloads. */
+import type { Informer } from "../../client/client.js";
+import type { KubeObject } from "../../client/api.js";
+
+/** Each index costs a little for each change of an object. Clusters select by a few keys, such as `app`. */
+const MAX_LABEL_INDEXES = 16;
+
+/** The keys of labels for which an informer has an index. */
+const indexed = new WeakMap<object, Set<string>>();
+
+export const byName = (a: KubeObject, b: KubeObject): number => ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
+
+function hasIndex<T extends KubeObject>(informer: Informer<T>, key: string): boolean {
+  const keys = indexed.get(informer) ?? new Set<string>();
+  indexed.set(informer, keys);
+  if (keys.has(key) || keys.size === MAX_LABEL_INDEXES) return keys.has(key);
+  keys.add(key);
+  informer.addIndex(`label/${key}`, ({ metadata: { namespace, labels } }) => (labels?.[key] === undefined ? [] : [`${namespace}/${labels[key]}`]));
+  return true;
+}
+
+/** The objects of a namespace that `matches` accepts, sorted by name. `wanted`: labels that all of them have. */
+export function listByLabels<T extends KubeObject>(
+  informer: Informer<T>,
+  namespace: string,
+  wanted: Readonly<Record<string, string>> | undefined,
+  matches: (object: T) => boolean,
+): T[] {
+  let fewest: readonly T[] | undefined;
+  for (const [key, value] of Object.entries(wanted ?? {})) {
+    const found = hasIndex(informer, key) ? informer.byIndex(`label/${key}`, `${namespace}/${value}`) : undefined;
+    if (found && found.length < (fewest?.length ?? Number.POSITIVE_INFINITY)) fewest = found;
+  }
+  if (!fewest) return informer.list(namespace).filter(matches);
+  return fewest.filter(matches).sort(byName);
+}
+
+const BY_SELECTOR = "selector";
+const selectorIndexKey = (namespace = "", label: readonly string[] = []): string => `${namespace}/${label.join("=")}`;
+
+/**
+ * The other way round: returns a function that finds the objects whose selector may match some labels, sorted by name. `wantedBy`: labels that an object's
+ * selector asks for, if any.
+ */
+export function indexBySelector<T extends KubeObject>(
+  informer: Informer<T>,
+  wantedBy: (object: T) => Readonly<Record<string, string>> | undefined,
+): (labelled: KubeObject) => T[] {
+  informer.addIndex(BY_SELECTOR, (object) => [selectorIndexKey(object.metadata.namespace, Object.entries(wantedBy(object) ?? {})[0])]);
+  return ({ metadata: { namespace, labels = {} } }) => {
+    const found = [...informer.byIndex(BY_SELECTOR, selectorIndexKey(namespace))];
+    for (const key in labels) found.push(...informer.byIndex(BY_SELECTOR, selectorIndexKey(namespace, [key, labels[key]])));
+    return found.sort(byName);
+  };
+}

@@ -1,0 +1,42 @@
+/** Makes and deletes pods for a controller, with upstream's Events. Source: pkg/controller/controller_utils.go RealPodControl. */
+import type { ResourceClient } from "../../client/client.js";
+import { type Gvk, type KubeObject, type Pod, withGvk } from "../../client/api.js";
+import { isNamespaceTerminating, isNotFound, errorMessage } from "../../client/errors.js";
+import type { EventRecorder } from "../../client/component/types.js";
+
+interface PodControl {
+  /** Throws errors, but not when the namespace is being deleted and takes no pods. */
+  create(parent: KubeObject, pod: Pod): Promise<void>;
+  /** A pod that is gone already is no error. */
+  delete(parent: KubeObject, name: string): Promise<void>;
+}
+
+/** `gvk`: apiVersion and kind of the parents. */
+export function createPodControl(pods: ResourceClient<Pod>, recorder: EventRecorder, gvk: Gvk): PodControl {
+  const record = (parent: KubeObject, type: "Normal" | "Warning", reason: string, message: string): void =>
+    recorder.event(withGvk(parent, gvk), type, reason, message);
+  return {
+    async create(parent, pod) {
+      if (Object.keys(pod.metadata.labels ?? {}).length === 0) throw new Error("unable to create pods, no labels");
+      let created: Pod;
+      try {
+        created = await pods.create(parent.metadata.namespace ?? "", pod);
+      } catch (error) {
+        if (isNamespaceTerminating(error)) return;
+        record(parent, "Warning", "FailedCreate", `Error creating: ${errorMessage(error)}`);
+        throw error;
+      }
+      record(parent, "Normal", "SuccessfulCreate", `Created pod: ${created.metadata.name}`);
+    },
+    async delete(parent, name) {
+      try {
+        await pods.delete(parent.metadata.namespace ?? "", name);
+      } catch (error) {
+        if (isNotFound(error)) return;
+        record(parent, "Warning", "FailedDelete", `Error deleting: ${errorMessage(error)}`);
+        throw new Error(`unable to delete pods: ${errorMessage(error)}`);
+      }
+      record(parent, "Normal", "SuccessfulDelete", `Deleted pod: ${name}`);
+    },
+  };
+}

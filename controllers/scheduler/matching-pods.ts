@@ -1,0 +1,62 @@
+/** How many pods on each node a selector matches. Counting them anew for each pod would take a look at all others. */
+import type { NodeInfo, PodInfo } from "./node-info.js";
+
+/** A selector for pods of one namespace. */
+export interface PodMatcher {
+  matches(labels: Readonly<Record<string, string>>): boolean;
+  /** The same text for the same selector. */
+  toString(): string;
+}
+
+/** How many pods of a group are on each node that has any. */
+export type PodsByNode = ReadonlyMap<NodeInfo, number>;
+
+interface KnownMatcher {
+  readonly namespace: string;
+  readonly matcher: PodMatcher;
+  readonly byNode: Map<NodeInfo, number>;
+}
+
+/** How many selectors are remembered. Pods of one workload come one after the other, so a few are enough. */
+const REMEMBERED = 8;
+
+/** Pods that are being deleted do not count. Source: podtopologyspread countPodsMatchSelector. */
+const counts = ({ namespace, matcher }: KnownMatcher, { pod: { metadata } }: PodInfo): boolean =>
+  metadata.namespace === namespace && !metadata.deletionTimestamp && matcher.matches(metadata.labels ?? {});
+
+export class MatchingPods {
+  /** The least recently used comes first. */
+  private readonly known = new Map<string, KnownMatcher>();
+
+  /** `nodes`: all nodes with pods. */
+  countsFor(namespace: string, matcher: PodMatcher, nodes: Iterable<NodeInfo>): PodsByNode {
+    const key = `${namespace} ${matcher}`;
+    const found = this.known.get(key) ?? this.count({ namespace, matcher, byNode: new Map() }, nodes);
+    this.known.delete(key);
+    this.known.set(key, found);
+    for (const oldest of this.known.keys()) {
+      if (this.known.size <= REMEMBERED) break;
+      this.known.delete(oldest);
+    }
+    return found.byNode;
+  }
+
+  private count(fresh: KnownMatcher, nodes: Iterable<NodeInfo>): KnownMatcher {
+    for (const node of nodes) {
+      let sum = 0;
+      for (const info of node.pods.values()) if (counts(fresh, info)) sum++;
+      if (sum > 0) fresh.byNode.set(node, sum);
+    }
+    return fresh;
+  }
+
+  /** A pod has come to a node, or left it. */
+  moved(info: PodInfo, node: NodeInfo, sign: 1 | -1): void {
+    for (const one of this.known.values()) {
+      if (!counts(one, info)) continue;
+      const sum = (one.byNode.get(node) ?? 0) + sign;
+      if (sum === 0) one.byNode.delete(node);
+      else one.byNode.set(node, sum);
+    }
+  }
+}

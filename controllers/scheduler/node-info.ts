@@ -1,0 +1,252 @@
+/**
+ * The pods on each node, with their sums, so that checking a node needs no list of pods. A pod counts from the moment its node is chosen (assumed), before the
+ * API server knows it.
+ */
+import type { ContainerPort, PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
+import { claimKeysOf, keyOf, type Node, type Pod } from "../volume/api.js";
+import { HOSTNAME, ZONE } from "../../api/kinds/core/node/labels.js";
+import { attaches } from "./limits.js";
+import { MatchingPods, type PodMatcher, type PodsByNode } from "./matching-pods.js";
+import { PlacedPreferences } from "./preferences.js";
+import { addTo, fromList, noResources, podRequests, type SchedulerResources, sharesRequests } from "./resources.js";
+
+export interface HostPort {
+  readonly ip: string;
+  readonly protocol: string;
+  readonly port: number;
+}
+
+/** A pod with everything that scheduling needs, calculated once. */
+export interface PodInfo {
+  /** The object from which this was calculated, or a later one without relevant changes. */
+  pod: Pod;
+  readonly key: string;
+  readonly priority: number;
+  readonly requests: SchedulerResources;
+  readonly nonZero: SchedulerResources;
+  readonly ports: readonly HostPort[];
+  readonly affinity: readonly PodAffinityTerm[];
+  readonly antiAffinity: readonly PodAffinityTerm[];
+  readonly claims: readonly string[];
+  /** Pods of one owner count as one group when they are spread; "" for pods without an owner. */
+  readonly owner: string;
+}
+
+export function hostPorts(pod: Pod): HostPort[] {
+  const out: HostPort[] = [];
+  const take = (ports: readonly ContainerPort[] | undefined): void => {
+    for (const p of ports ?? []) if (p.hostPort) out.push({ ip: p.hostIP || "0.0.0.0", protocol: p.protocol || "TCP", port: p.hostPort });
+  };
+  for (const container of pod.spec.containers ?? []) take(container.ports);
+  for (const container of pod.spec.initContainers ?? []) if (container.restartPolicy === "Always") take(container.ports);
+  return out;
+}
+
+const NONE: readonly never[] = [];
+const orNone = <T>(list: readonly T[] | undefined): readonly T[] => (list?.length ? list : NONE);
+
+const NO_SCALARS: SchedulerResources["scalars"] = new Map();
+/** The requests of the last pods. They never change, so the pods of one template can share them. */
+let recent: readonly SchedulerResources[] = [];
+const RECENT = 16;
+
+function shared(asked: SchedulerResources): SchedulerResources {
+  if (asked.scalars.size > 0) return asked;
+  const known = recent.find(({ cpu, memory, ephemeral }) => cpu === asked.cpu && memory === asked.memory && ephemeral === asked.ephemeral);
+  if (!known) recent = [{ ...asked, scalars: NO_SCALARS }, ...recent.slice(0, RECENT - 1)];
+  return known ?? recent[0];
+}
+
+/** `neighbour`: a pod that may be of the same template. */
+export function podInfo(pod: Pod, key = keyOf(pod), neighbour?: PodInfo): PodInfo {
+  const affinity = pod.spec.affinity;
+  const like = neighbour && sharesRequests(pod, neighbour.pod) ? neighbour : undefined;
+  return {
+    pod,
+    key,
+    priority: pod.spec.priority ?? 0,
+    requests: like?.requests ?? shared(podRequests(pod)),
+    nonZero: like?.nonZero ?? shared(podRequests(pod, true)),
+    ports: orNone(hostPorts(pod)),
+    affinity: orNone(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
+    antiAffinity: orNone(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
+    claims: orNone(claimKeysOf(pod)),
+    owner: (pod.metadata.ownerReferences ?? []).find((o) => o.controller)?.uid ?? "",
+  };
+}
+
+export class NodeInfo {
+  readonly pods = new Map<string, PodInfo>();
+  readonly requested = noResources();
+  readonly nonZero = noResources();
+  readonly ports: HostPort[] = [];
+  /** How many volumes its pods may have attached, at most. */
+  volumes = 0;
+  allocatable: SchedulerResources = noResources();
+  maxPods = 0;
+  node: Node | undefined;
+  // Copies of what is asked of hundreds of nodes for each pod: in a large cluster, each step into the Node object misses the processor's cache.
+  labels: Readonly<Record<string, string>> = {};
+  taints: Node["spec"]["taints"];
+  isUnschedulable = false;
+  hasHostname = false;
+  zone: string | undefined;
+  podCount = 0;
+  // What was found for the last pod holds for pods with the same requests, until the node changes. Source: the idea of upstream's opportunistic batching.
+  hasRoomFor: SchedulerResources | undefined;
+
+  constructor(readonly name: string) {}
+
+  setNode(node: Node | undefined): void {
+    this.node = node;
+    this.labels = node?.metadata.labels ?? {};
+    this.taints = node?.spec?.taints?.length ? node.spec.taints : undefined;
+    this.isUnschedulable = node?.spec?.unschedulable === true;
+    this.hasHostname = this.labels[HOSTNAME] !== undefined;
+    this.zone = this.labels[ZONE];
+    const list = node?.status?.allocatable;
+    this.allocatable = fromList(list);
+    this.maxPods = Number(list?.pods ?? 0);
+    this.changed();
+  }
+
+  private changed(): void {
+    this.podCount = this.pods.size;
+    this.hasRoomFor = undefined;
+  }
+
+  count(info: PodInfo, sign: 1 | -1): void {
+    addTo(this.requested, info.requests, sign);
+    addTo(this.nonZero, info.nonZero, sign);
+    for (const volume of info.pod.spec.volumes ?? []) if (attaches(info.pod, volume)) this.volumes += sign;
+    if (sign === 1) {
+      this.pods.set(info.key, info);
+      for (const port of info.ports) this.ports.push(port);
+    } else {
+      this.pods.delete(info.key);
+      for (const port of info.ports) {
+        const at = this.ports.findIndex((p) => p.ip === port.ip && p.protocol === port.protocol && p.port === port.port);
+        if (at >= 0) this.ports.splice(at, 1);
+      }
+    }
+    this.changed();
+  }
+}
+
+const NO_PODS: PodsByNode = new Map();
+
+export class ClusterInfo {
+  private readonly byName = new Map<string, NodeInfo>();
+  /** The pods of each owner that are not being deleted. */
+  private readonly owned = new Map<string, Map<NodeInfo, number>>();
+  private listed: NodeInfo[] | undefined;
+  /** The node of each counted pod. */
+  private readonly places = new Map<string, { node: NodeInfo; info: PodInfo }>();
+  private readonly claimUsers = new Map<string, number>();
+  /** Pods with anti-affinity: a new pod without affinity must be checked only against these. */
+  readonly repelling = new Map<string, { node: NodeInfo; info: PodInfo }>();
+  readonly preferences = new PlacedPreferences();
+  private readonly matching = new MatchingPods();
+
+  /** Nodes that exist, in name order. */
+  get nodes(): readonly NodeInfo[] {
+    this.listed ??= [...this.byName.values()].filter((n) => n.node).sort((a, b) => (a.name < b.name ? -1 : 1));
+    return this.listed;
+  }
+
+  node(name: string): NodeInfo | undefined {
+    const info = this.byName.get(name);
+    return info?.node ? info : undefined;
+  }
+
+  private ensure(name: string): NodeInfo {
+    let info = this.byName.get(name);
+    if (!info) {
+      info = new NodeInfo(name);
+      this.byName.set(name, info);
+    }
+    return info;
+  }
+
+  setNode(node: Node): void {
+    const info = this.ensure(node.metadata.name ?? "");
+    if (!info.node) this.listed = undefined;
+    info.setNode(node);
+  }
+
+  /** Removes the node; its pods stay counted, as the node may come back. */
+  removeNode(name: string): void {
+    const info = this.byName.get(name);
+    if (!info) return;
+    info.setNode(undefined);
+    this.listed = undefined;
+    if (info.pods.size === 0) this.byName.delete(name);
+  }
+
+  private count(info: PodInfo, node: NodeInfo, sign: 1 | -1): void {
+    node.count(info, sign);
+    this.countOwned(info, node, sign);
+    this.matching.moved(info, node, sign);
+    this.preferences.moved(info, node, sign);
+  }
+
+  private countOwned({ owner, pod }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
+    if (!owner || pod.metadata.deletionTimestamp) return;
+    const pods = this.owned.get(owner) ?? new Map<NodeInfo, number>();
+    const sum = (pods.get(node) ?? 0) + sign;
+    if (sum === 0) pods.delete(node);
+    else pods.set(node, sum);
+    if (pods.size === 0) this.owned.delete(owner);
+    else this.owned.set(owner, pods);
+  }
+
+  /** By node, the pods of an owner, without those that are being deleted. */
+  podsOf(owner: string): PodsByNode {
+    return this.owned.get(owner) ?? NO_PODS;
+  }
+
+  /** By node, the pods of a namespace that the selector matches, without those that are being deleted. */
+  matchingPods(namespace: string, matcher: PodMatcher): PodsByNode {
+    return this.matching.countsFor(namespace, matcher, this.byName.values());
+  }
+
+  /** Counts a pod on a node, and replaces an earlier count of it. */
+  setPod(info: PodInfo, nodeName: string): void {
+    this.removePod(info.key);
+    const node = this.ensure(nodeName);
+    this.count(info, node, 1);
+    const place = { node, info };
+    this.places.set(info.key, place);
+    if (info.antiAffinity.length) this.repelling.set(info.key, place);
+    for (const claim of info.claims) this.claimUsers.set(claim, (this.claimUsers.get(claim) ?? 0) + 1);
+  }
+
+  /** Replaces the object of a pod without relevant changes, so that the old object can be freed. */
+  renewPod(key: string, pod: Pod): void {
+    const info = this.places.get(key)?.info;
+    if (info) info.pod = pod;
+  }
+
+  removePod(key: string): void {
+    const place = this.places.get(key);
+    if (!place) return;
+    this.count(place.info, place.node, -1);
+    this.places.delete(key);
+    this.repelling.delete(key);
+    for (const claim of place.info.claims) {
+      const users = (this.claimUsers.get(claim) ?? 0) - 1;
+      if (users > 0) this.claimUsers.set(claim, users);
+      else this.claimUsers.delete(claim);
+    }
+    if (!place.node.node && place.node.pods.size === 0) this.byName.delete(place.node.name);
+  }
+
+  placeOf(key: string): NodeInfo | undefined {
+    return this.places.get(key)?.node;
+  }
+
+  /** Whether a pod with a node uses the claim. */
+  claimInUse(key: string): boolean {
+    return this.claimUsers.has(key);
+  }
+}

@@ -1,0 +1,82 @@
+/** How well a node spreads the pods of a group. Pure. Source: pkg/scheduler/framework/plugins/podtopologyspread scoring.go, plugin.go systemDefaultConstraints. */
+import type { Selector } from "../../api/kinds/labels.js";
+import type { Pod } from "../volume/api.js";
+import { HOSTNAME, ZONE } from "../../api/kinds/core/node/labels.js";
+import { matchesNodeAffinity } from "./node-affinity.js";
+import type { PodsByNode } from "./matching-pods.js";
+import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
+import { hasTopology, isIncluded, selectedPods, spreadConstraints } from "./spread.js";
+
+const DEFAULTS = [
+  { topologyKey: HOSTNAME, maxSkew: 3 },
+  { topologyKey: ZONE, maxSkew: 5 },
+] as const;
+
+/** Their selectors match exactly the pods that they own. */
+const SPREAD_OWNERS: ReadonlySet<string> = new Set(["v1 ReplicationController", "apps/v1 ReplicaSet", "apps/v1 StatefulSet"]);
+
+interface ScoredConstraint {
+  readonly topologyKey: string;
+  readonly maxSkew: number;
+  /** The pods of the group. */
+  readonly pods: PodsByNode;
+  includes(node: NodeInfo): boolean;
+}
+
+function ownConstraints(pod: Pod, cluster: ClusterInfo): ScoredConstraint[] {
+  return spreadConstraints(pod, "ScheduleAnyway").map((c) => ({ ...c, pods: selectedPods(c, pod, cluster), includes: (node) => isIncluded(c, pod, node) }));
+}
+
+/** Groups the pod with those of its owner, else with those of its Services. Source: helper/spread.go DefaultSelector. */
+function defaultConstraints({ pod, owner }: PodInfo, cluster: ClusterInfo, serviceSelector: (pod: Pod) => Selector): ScoredConstraint[] {
+  const includes = (node: NodeInfo): boolean => matchesNodeAffinity(pod, node);
+  if (pod.metadata.ownerReferences?.some(({ controller, apiVersion, kind }) => controller && SPREAD_OWNERS.has(`${apiVersion} ${kind}`)))
+    return DEFAULTS.map((one) => ({ ...one, includes, pods: cluster.podsOf(owner) }));
+  const selector = serviceSelector(pod);
+  if (selector.empty) return [];
+  const pods = cluster.matchingPods(pod.metadata.namespace ?? "", selector);
+  return DEFAULTS.map((one) => ({ ...one, includes, pods }));
+}
+
+const domainOf = (node: NodeInfo, key: string): string | undefined => (key === ZONE ? node.zone : node.labels[key]);
+
+/** The pods of the group by the values of the topology key, for the values that fitting nodes have. */
+function podsByDomain(c: ScoredConstraint, fitting: readonly NodeInfo[], isCounted: (node: NodeInfo) => boolean): ReadonlyMap<string | undefined, number> {
+  const domains = new Map<string | undefined, number>();
+  for (const node of fitting) domains.set(domainOf(node, c.topologyKey), 0);
+  for (const [node, pods] of c.pods) {
+    if (!node.node || !isCounted(node)) continue;
+    const value = domainOf(node, c.topologyKey);
+    const before = domains.get(value);
+    if (before !== undefined && c.includes(node)) domains.set(value, before + pods);
+  }
+  return domains;
+}
+
+/** 0 to 100 for each node that fits. `serviceSelector`: joins the selectors of the pod's Services. */
+export function scoreSpread(info: PodInfo, nodes: readonly NodeInfo[], cluster: ClusterInfo, serviceSelector: (pod: Pod) => Selector): number[] {
+  const isDefault = !info.pod.spec.topologySpreadConstraints?.length;
+  const constraints = isDefault ? defaultConstraints(info, cluster, serviceSelector) : ownConstraints(info.pod, cluster);
+  if (constraints.length === 0) return nodes.map(() => 0);
+  // With the default constraints, nodes without a zone still count by their name.
+  const isCounted = (node: NodeInfo): boolean => isDefault || hasTopology(constraints, node);
+  const scored = isDefault ? nodes : nodes.filter(isCounted);
+  const raw = scored.map(() => 0);
+  for (const c of constraints) {
+    const isHost = c.topologyKey === HOSTNAME;
+    const domains = isHost ? undefined : podsByDomain(c, scored, isCounted);
+    const weight = Math.log((domains?.size ?? scored.length) + 2);
+    for (let i = 0; i < scored.length; i++) {
+      const node = scored[i];
+      if (!(isHost ? node.hasHostname : domainOf(node, c.topologyKey) !== undefined)) continue;
+      const pods = domains ? domains.get(domainOf(node, c.topologyKey)) : c.pods.get(node);
+      raw[i] += (pods ?? 0) * weight + c.maxSkew - 1;
+    }
+  }
+  const rounded = raw.map(Math.round);
+  const [least, most] = [Math.min(...rounded), Math.max(...rounded)];
+  const scores = rounded.map((score) => (most === 0 ? 100 : Math.floor((100 * (most + least - score)) / most)));
+  if (scored.length === nodes.length) return scores;
+  const byNode = new Map(scored.map((node, i) => [node, scores[i]]));
+  return nodes.map((node) => byNode.get(node) ?? 0);
+}

@@ -1,0 +1,34 @@
+import { bootstrapExpiry, isBootstrapSecret } from "../../api/kinds/core/secret/bootstrap-token.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { keyOf, SECRETS, splitKey } from "../../client/api.js";
+import { controllerClient } from "../../client/component/context.js";
+import { isConflict, isNotFound, ignoreErrors } from "../../client/errors.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { Controller } from "../../client/component/types.js";
+
+export const tokenCleanerController: Controller = {
+  name: "token-cleaner",
+  start(ctx) {
+    const secrets = ctx.informers.informer(SECRETS);
+    const client = controllerClient(ctx.client, "token-cleaner").resource(SECRETS);
+    const queue = createWorkQueue(ctx, {
+      name: "token-cleaner",
+      reconcile: async (key) => {
+        const { namespace, name } = splitKey(key);
+        const secret = secrets.get(namespace, name);
+        const expiry = secret && bootstrapExpiry(secret);
+        if (expiry === undefined) return undefined;
+        const left = expiry - ctx.clock.now();
+        // no caller waits for a token to expire
+        if (left > 0) return { requeueAfterMs: left, periodic: "periodic" };
+        await client.delete(namespace, name, { preconditions: { uid: secret?.metadata.uid } }).catch(ignoreErrors(isNotFound, isConflict));
+        return undefined;
+      },
+    });
+    const look = (secret: KubeObject): void => {
+      if (isBootstrapSecret(secret)) queue.add(keyOf(secret));
+    };
+    const off = secrets.handle({ add: look, update: look });
+    return stoppable(off, queue.stop);
+  },
+};

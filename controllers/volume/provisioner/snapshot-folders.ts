@@ -1,0 +1,64 @@
+/**
+ * The files of snapshots, beside the directories of volumes. Each snapshot is a folder `snapshot_<hash of its handle>`; no PersistentVolume can have such a
+ * name. Files are copied in one turn of the event loop: programs run in this process, so nothing changes meanwhile.
+ */
+import { createHash } from "node:crypto";
+import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { copyTree } from "./copy-tree.js";
+
+/** A folder, and the record of its files' owners (containers/files/disk.ts). */
+interface RecordedFolder {
+  readonly files: string;
+  readonly owners: string;
+}
+
+export interface SnapshotFolders {
+  /** Makes the directory of one volume as a copy of another's. */
+  copy(from: string, to: string): void;
+  /** Keeps the files of a volume, with `about` to describe them. */
+  take(handle: string, volumeName: string, about: object): void;
+  /** What describes the snapshot; undefined where there is none. */
+  find(handle: string): unknown;
+  /** Makes the directory of a volume with the snapshot's files. */
+  restore(handle: string, volumeName: string): void;
+  remove(handle: string): void;
+}
+
+function copyRecorded(from: RecordedFolder, to: RecordedFolder): void {
+  mkdirSync(to.files, { recursive: true });
+  copyTree(from.files, to.files);
+  if (existsSync(from.owners)) copyFileSync(from.owners, to.owners);
+  else rmSync(to.owners, { force: true });
+}
+
+/** `path`: the directory of a volume, which is in `root`. */
+export function createSnapshotFolders(root: string, path: (volumeName: string) => string): SnapshotFolders {
+  const ofVolume = (name: string): RecordedFolder => ({ files: path(name), owners: join(root, `.${name}.owners`) });
+  const nameOf = (handle: string): string => `snapshot_${createHash("sha256").update(handle).digest("hex").slice(0, 32)}`;
+  const within = (folder: string): RecordedFolder => ({ files: join(folder, "files"), owners: join(folder, "owners") });
+  const aboutIn = (folder: string): string => join(folder, "about.json");
+  /** Makes a folder whole or not at all. A name such as `.pvc-1.gone` is swept at the next start (kubelet/inside/folders.ts). */
+  const build = (name: string, fill: (folder: string) => void): void => {
+    const [begun, done] = [join(root, `.${name}.gone`), join(root, name)];
+    for (const old of [begun, done]) rmSync(old, { recursive: true, force: true });
+    mkdirSync(begun, { recursive: true });
+    fill(begun);
+    renameSync(begun, done);
+  };
+  const fillVolume = (from: RecordedFolder, to: string): void => build(to, (files) => copyRecorded(from, { ...ofVolume(to), files }));
+  return {
+    copy: (from, to) => fillVolume(ofVolume(from), to),
+    take: (handle, volumeName, about) =>
+      build(nameOf(handle), (folder) => {
+        copyRecorded(ofVolume(volumeName), within(folder));
+        writeFileSync(aboutIn(folder), JSON.stringify(about));
+      }),
+    find(handle) {
+      const file = aboutIn(join(root, nameOf(handle)));
+      return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined;
+    },
+    restore: (handle, volumeName) => fillVolume(within(join(root, nameOf(handle))), volumeName),
+    remove: (handle) => rmSync(join(root, nameOf(handle)), { recursive: true, force: true }),
+  };
+}

@@ -1,0 +1,84 @@
+/** Pulls images to nodes, or tells why that fails. Source: pkg/kubelet/images/image_manager.go. */
+import type { Pod } from "../client/api.js";
+import type { Behaviour } from "./behaviour.js";
+import { type Lookup, missingPullSecrets } from "./config.js";
+import { type NeededImage, type PodEvent, pulled, pullFailed, unusable } from "./events.js";
+import { heldImage } from "./identity.js";
+import { PerNode } from "./per-node.js";
+import type { ContainerRuntime } from "./runtime-manager/runtime.js";
+
+interface ImageManagerOptions {
+  /** All nodes have all images, so that a pull takes no time. */
+  readonly areAllPresent: boolean;
+  /** Whether the image is on the node although no pod has used it: it was loaded there, or is a program of the user's. `image`: its full name. */
+  isLoaded(node: string, image: string): boolean;
+  /** ConfigMaps and Secrets of a namespace. */
+  lookup(namespace: string): Lookup;
+}
+
+export interface ImageRequest {
+  readonly pod: Pod;
+  readonly container: ContainerRuntime;
+  readonly needed: NeededImage;
+  readonly behaviour: Pick<Behaviour, "pull">;
+  /** Milliseconds of the clock. */
+  readonly now: number;
+}
+
+/** Why a container waits for its image, and until when. */
+interface ImagePullFailure {
+  /** The reason in the container's waiting state. */
+  readonly reason: string;
+  readonly pull: NonNullable<ContainerRuntime["pull"]>;
+}
+
+export interface ImageManager {
+  /** Pulls an image where the pull policy asks for it. Source: EnsureImageExists. */
+  ensureImageExists(request: ImageRequest): { readonly events: PodEvent[]; readonly fault?: ImagePullFailure };
+  /** Notes that the node has the image of a container that runs since before a restart. */
+  adopt(node: string, image: string): void;
+  /** Image pull secrets of the pod that do not exist. */
+  missingSecrets(pod: Pod): readonly string[];
+  forgetNode(node: string): void;
+}
+
+/** How often the kubelet checks an image that it cannot pull at all: pod_workers.go backOffPeriod. */
+const SYNC_MS = 10_000;
+const LONGEST_MS = 300_000;
+
+/** 10 s after the first failure, doubled after each further one. */
+const backOffMs = (failures: number): number => Math.min(10_000 * 2 ** (failures - 1), LONGEST_MS);
+
+export function createImageManager({ areAllPresent, isLoaded, lookup }: ImageManagerOptions): ImageManager {
+  /** The images that pods have used on each node, by their full names. */
+  const held = new PerNode(() => new Set<string>());
+  return {
+    ensureImageExists({ pod, container, needed, behaviour, now }) {
+      const { image } = needed;
+      const { nodeName = "" } = pod.spec;
+      const { full } = heldImage(image);
+      const images = held.of(nodeName);
+      const isHeld = images.has(full) || isLoaded(nodeName, full);
+      const asked = needed.isMounted ? { name: container.spec.name, ...needed } : container.spec;
+      const outcome = behaviour.pull(pod, asked, isHeld);
+      if (outcome.ok) {
+        images.add(full);
+        return { events: pulled(container, needed, isHeld || areAllPresent) };
+      }
+      const { message, reason } = outcome;
+      if (reason)
+        return {
+          events: unusable(container, needed, reason, message),
+          fault: { reason, pull: { failures: 1, retryAt: now + SYNC_MS, message, needed } },
+        };
+      const failures = (container.pull?.failures ?? 0) + 1;
+      return {
+        events: pullFailed(container, needed, message),
+        fault: { reason: "ErrImagePull", pull: { failures, retryAt: now + backOffMs(failures), message, needed } },
+      };
+    },
+    adopt: (node, image) => void held.of(node).add(heldImage(image).full),
+    missingSecrets: (pod) => missingPullSecrets(pod, lookup(pod.metadata.namespace ?? "")),
+    forgetNode: (node) => held.forget(node),
+  };
+}

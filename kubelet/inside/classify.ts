@@ -1,0 +1,72 @@
+import type { PodSpec } from "../../api/kinds/schema/api/core.v1.js";
+import type { Containers, ProgramActivity, Where } from "../../containers/container.js";
+import { endsWell, isQuiet } from "../command.js";
+import { heldImage } from "../identity.js";
+import { isAsItComes } from "../ports.js";
+import { type ContainerSpec, type ContainerRuntime, type PodRuntime, PROBES, type Probe } from "../runtime-manager/runtime.js";
+import type { Recipe } from "./types.js";
+
+/** Whether the result of a probe is known without running it: a server with an unchanged image answers at `/`, and a silent program listens on no port. */
+const isKnown = (container: ContainerSpec, probe: Probe, isSilent: boolean): boolean => {
+  if (probe.exec) return endsWell(probe.exec.command ?? [], probe.timeoutSeconds || 1);
+  const { path = "/", scheme = "HTTP" } = probe.httpGet ?? {};
+  return isSilent || (!probe.grpc && path === "/" && scheme === "HTTP" && !container.command && !container.args && isAsItComes(container));
+};
+
+/** Whether a probe must ask the container's program for its result. */
+const isAsked = (container: ContainerSpec, isSilent: boolean): boolean =>
+  Object.values(PROBES).some((type) => {
+    const probe = container[type];
+    return probe !== undefined && !isKnown(container, probe, isSilent);
+  });
+
+/** Whether the container ends by itself, so that its log must be there afterwards. */
+export const runsToCompletion = ({ course, spec }: ContainerRuntime, policy: string): boolean => {
+  const { seconds = Number.POSITIVE_INFINITY } = course?.run ?? {};
+  return seconds === 0 || (Number.isFinite(seconds) && (spec.restartPolicy ?? policy) !== "Always");
+};
+
+/** What can keep the container's server from writing; undefined for most containers. */
+function restrictionOf(pod: Pick<PodSpec, "securityContext" | "volumes">, { securityContext, volumeMounts = [] }: ContainerSpec): Where["restriction"] {
+  const uid = securityContext?.runAsUser ?? pod.securityContext?.runAsUser;
+  const isRootReadOnly = securityContext?.readOnlyRootFilesystem === true;
+  if (!uid && !isRootReadOnly) return undefined;
+  const isOpen = (name: string): boolean => pod.volumes?.some((volume) => volume.name === name && volume.emptyDir !== undefined) === true;
+  return { uid, isRootReadOnly, open: volumeMounts.flatMap(({ name, mountPath, readOnly }) => (!readOnly && isOpen(name) ? [mountPath] : [])) };
+}
+
+/** Where the container mounts emptyDirs that a simulated init container may write: the real one could put programs there, as Tekton's does. */
+export function foreignFolders(
+  { volumes }: Pick<PodSpec, "volumes">,
+  runtime: PodRuntime,
+  own: ContainerSpec,
+  isSimulated: (init: ContainerRuntime) => boolean,
+): string[] | undefined {
+  const done = runtime.containers.filter(({ role, state }) => role === "init" && state.kind === "terminated");
+  if (done.length === 0) return undefined;
+  const writes = ({ spec }: ContainerRuntime, volume: string): boolean =>
+    spec.volumeMounts?.some(({ name, readOnly }) => name === volume && !readOnly) === true;
+  const isForeign = (name: string): boolean =>
+    volumes?.some((volume) => volume.name === name && volume.emptyDir) === true && done.some((init) => writes(init, name) && isSimulated(init));
+  return own.volumeMounts?.flatMap(({ name, mountPath }) => (isForeign(name) ? [mountPath.replace(/\/$/, "")] : []));
+}
+
+/** Whether a container's program starts at once. One that only waits starts when a client or a probe needs it. */
+export function classifyContainer(
+  containers: Pick<Containers, "classifyCommand">,
+  c: ContainerRuntime,
+  pod: Pick<PodSpec, "restartPolicy" | "securityContext" | "volumes">,
+  recipe: () => Recipe,
+  foreign?: readonly string[],
+): ProgramActivity {
+  const { spec } = c;
+  const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
+  const { command, args } = hasReferences ? recipe() : spec;
+  const where = { mounts: () => recipe().mounts, places: spec.volumeMounts ?? [], restriction: restrictionOf(pod, spec), foreign };
+  const nature = containers.classifyCommand(heldImage(spec.image ?? "").full, command, args, where);
+  if (nature === "none") return nature;
+  const isSilent = isQuiet([...(command ?? []), ...(args ?? [])]);
+  if (isAsked(spec, isSilent)) return "acts";
+  if (isSilent) return "waits";
+  return runsToCompletion(c, pod.restartPolicy ?? "Always") ? "acts" : nature;
+}

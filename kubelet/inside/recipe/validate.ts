@@ -1,0 +1,36 @@
+import { quote } from "../../../api/machinery/field.js";
+import type { Pod } from "../../../client/api.js";
+import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
+import type { PodEnvironment } from "../types.js";
+import { environmentOf } from "./environment.js";
+import { validateMount, validateSubPath } from "./mounts.js";
+import { takeStartSnapshot } from "./start.js";
+
+const NONE: ReadonlyMap<string, string> = new Map();
+
+/**
+ * Why a container cannot be created although its ConfigMaps and Secrets exist: an error in a `subPath`, or in a variable from a file. Sources: kubelet_pods.go
+ * makeEnvironmentVariables, makeMounts.
+ */
+export function validateContainerStart(pod: Pod, container: Container, around: PodEnvironment): string | undefined {
+  const { env = [], volumeMounts = [] } = container;
+  const refs = env.flatMap(({ valueFrom }) => valueFrom?.fileKeyRef ?? []);
+  const hasNames = refs.length > 0 || volumeMounts.some((mount) => mount.subPathExpr);
+  if (!hasNames && !volumeMounts.some((mount) => mount.subPath)) return undefined;
+  const start = { ...takeStartSnapshot(pod, container, around), container, around };
+  for (const ref of refs) {
+    const value = start.fileValues?.get(ref);
+    // The file can be missing because mockube lacks the program that writes it.
+    if (!value) continue;
+    if (value.fault !== undefined) return "couldn't parse env file";
+    if (value.text || ref.optional) continue;
+    const file = `/var/lib/kubelet/pods/${pod.metadata.uid}/volumes/kubernetes.io~empty-dir/${ref.volumeName}/${ref.path}`;
+    return `environment variable key ${quote(ref.key)} not found in file ${quote(file)}`;
+  }
+  const variables = hasNames ? environmentOf(start) : NONE;
+  for (const mount of volumeMounts) {
+    const fault = validateMount(mount, variables) ?? validateSubPath(start, mount, variables);
+    if (fault !== undefined) return fault;
+  }
+  return undefined;
+}

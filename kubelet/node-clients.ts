@@ -1,0 +1,26 @@
+import type { Client, ResourceClient } from "../client/client.js";
+import { PODS, type Pod } from "../client/api.js";
+import { isConflict, isNotFound } from "../client/errors.js";
+import type { ControllerContext, EventRecorder } from "../client/component/types.js";
+import { PerNode } from "./per-node.js";
+
+/** For writes: there is nothing left to do when the object is gone, or when another one has its name. */
+export function ignoreGone(error: unknown): undefined {
+  if (!isNotFound(error) && !isConflict(error)) throw error;
+}
+
+/** How the kubelet of one node talks to the API server. */
+interface NodeClient {
+  readonly client: Client;
+  readonly pods: ResourceClient<Pod>;
+  readonly recorder: EventRecorder;
+}
+
+/** Each kubelet is a user of its own, for node authorization and managedFields. */
+export const clientAs = (client: Client, node: string): Client => client.as(`system:node:${node}`, "kubelet");
+
+export const createNodeClients = (ctx: Pick<ControllerContext, "client" | "recorder">): PerNode<NodeClient> =>
+  new PerNode((node) => {
+    const client = clientAs(ctx.client, node);
+    return { client, pods: client.resource<Pod>(PODS), recorder: ctx.recorder("kubelet", node) };
+  });

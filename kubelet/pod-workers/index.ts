@@ -1,0 +1,144 @@
+/** Moves each pod through the steps of its life. Source: pkg/kubelet/pod_workers.go, kubelet.go SyncPod. */
+import type { ResourceClient } from "../../client/client.js";
+import { keyOf, type Node, type Pod, splitKey } from "../../client/api.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
+import type { PodRejection } from "../allocation/admission.js";
+import type { Allocations } from "../allocation/index.js";
+import type { Resizing } from "../allocation/resizing.js";
+import type { Behaviour } from "../behaviour.js";
+import type { PodEvent } from "../events.js";
+import { ignoreGone } from "../node-clients.js";
+import type { RuntimeManager } from "../runtime-manager/index.js";
+import type { PodRuntime } from "../runtime-manager/runtime.js";
+import type { StatusManager } from "../status-manager/index.js";
+import type { VolumeManager } from "../volume-manager/index.js";
+import { createSyncs } from "../volume-manager/mounting.js";
+import { nextInterrupt } from "./interrupts.js";
+import { endOfStage, nextStep, type PodStep, sooner } from "./next-step.js";
+import { takeSpec } from "./take-spec.js";
+import type { PodView } from "./view.js";
+import { retryNow, WaitingPods } from "./waiting.js";
+
+export interface PodWorkersOptions extends Pick<PodView, "pace" | "shortestStopMs" | "images" | "devices" | "evicts"> {
+  podOf(namespace: string, name: string): Pod | undefined;
+  /** The pod's node; undefined where it does not exist or is stopped. */
+  nodeOf(pod: Pod): Node | undefined;
+  /** A client with the identity of a node's kubelet. */
+  client(node: string): Pick<ResourceClient<Pod>, "delete">;
+  behaviourOn(node: string): Behaviour;
+  tell(pod: Pod, events: readonly PodEvent[]): void;
+  readonly volumes: PodView["volumes"] & Pick<VolumeManager, "changed">;
+  readonly runtimes: PodView["runtimes"] & Pick<RuntimeManager, "runner" | "of" | "find">;
+  readonly statuses: StatusManager;
+  readonly allocations: Pick<Allocations, "admit" | "release">;
+  readonly resizing: Pick<Resizing, "isDue" | "look" | "next">;
+}
+
+interface PodWorkers extends RunningController {
+  /** Something has changed for a pod (`namespace/name`). */
+  update(key: string): void;
+  /** Retries pods that wait for a claim, or for a ConfigMap or Secret of the namespace. */
+  retry(what: "volumes" | "config", namespace: string | undefined): void;
+  /** When the pod's present stage ends, in milliseconds; undefined where only a change in the API can end it. */
+  due(pod: Pod): number | undefined;
+  /** The pod is deleted. */
+  forget(pod: Pod): void;
+}
+
+/** One queue for the pods of all nodes. A pod takes all steps that are due, has its status written once, and comes back for the next step. */
+export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOptions): PodWorkers {
+  const { pace, shortestStopMs, images, volumes, devices, runtimes, statuses, allocations, resizing, evicts, tell } = options;
+  const { runner } = runtimes;
+  const waiting = new WaitingPods();
+  const repeated = createSyncs();
+
+  const viewOf = (pod: Pod, runtime: PodRuntime): PodView => {
+    const behaviour = options.behaviourOn(runtime.node);
+    return { pod, runtime, now: ctx.clock.now(), behaviour, pace, shortestStopMs, images, volumes, devices, runtimes, runner, evicts };
+  };
+
+  /** A rejected pod is Failed at once, and its containers never start. Source: kubelet.go rejectPod. */
+  const reject = async (pod: Pod, runtime: PodRuntime, refusal: PodRejection): Promise<void> => {
+    await statuses.reject(pod, runtime, refusal);
+    runtime.startTime = timestamp(ctx.clock.now());
+    runtime.terminated = true;
+    tell(pod, [{ type: "Warning", ...refusal }]);
+  };
+
+  /** Takes all steps that are due, and returns the next one; undefined where none is left. */
+  const advance = async (pod: Pod, runtime: PodRuntime): Promise<PodStep | undefined> => {
+    for (;;) {
+      // A pod that a client has marked as finished stays as it is.
+      if (isPodTerminal(pod) && !pod.metadata.deletionTimestamp) return undefined;
+      // Waits for short commands, so that clients see their end and not their start.
+      const rest = runner?.rest(runtime);
+      if (rest) await rest;
+      const view = viewOf(pod, runtime);
+      const next = nextStep(view, sooner(nextInterrupt(view), resizing.next(pod, runtime)), repeated(view));
+      if (!next || next.at > view.now) return next;
+      const events = next.apply();
+      if (runtime.terminated) {
+        volumes.changed(pod);
+        allocations.release(pod);
+      }
+      tell(pod, events);
+    }
+  };
+
+  /** Deletes the API object of a pod that has stopped. Source: status_manager.go syncPod. */
+  const remove = async ({ metadata }: Pod, { uid, node }: PodRuntime): Promise<void> => {
+    // A deletion takes two commits, so without finalizers such a pod may be left over from a restart, fork or snapshot between them.
+    if (metadata.deletionGracePeriodSeconds === 0 && metadata.finalizers?.length) return;
+    await options.client(node).delete(metadata.namespace ?? "", metadata.name ?? "", { gracePeriodSeconds: 0, preconditions: { uid } });
+  };
+
+  const sync = async (pod: Pod, node: Node): Promise<ReconcileResult> => {
+    const runtime = runtimes.of(pod);
+    const refusal = runtime.startTime || isPodTerminal(pod) || pod.metadata.deletionTimestamp ? undefined : allocations.admit(pod, node);
+    if (refusal) return reject(pod, runtime, refusal);
+    const current = resizing.isDue(pod, runtime) ? resizing.look(pod, runtime) : { pod, events: [] };
+    tell(pod, current.events);
+    takeSpec(current.pod, runtime);
+    const next = await advance(pod, runtime);
+    waiting.add(keyOf(pod), runtime);
+    if (next || !(isPodTerminal(pod) && runtime.terminated)) await statuses.sync(pod, runtime);
+    if (next)
+      return Number.isFinite(next.at) ? { requeueAfterMs: next.at - ctx.clock.now(), ...(next.isRoutine() ? { periodic: "periodic" } : {}) } : undefined;
+    if (pod.metadata.deletionTimestamp && runtime.terminated) await remove(pod, runtime);
+    return undefined;
+  };
+
+  const queue = createWorkQueue(ctx, {
+    name: "kubelet",
+    // Workers only wait for their own writes, and writes of the same turn share a commit.
+    workers: 256,
+    reconcile: async (key) => {
+      const { namespace, name } = splitKey(key);
+      waiting.delete(key);
+      const pod = options.podOf(namespace, name);
+      const node = pod && options.nodeOf(pod);
+      return node && sync(pod, node).catch(ignoreGone);
+    },
+  });
+
+  return {
+    update: queue.add,
+    retry(what, namespace = "") {
+      for (const key of waiting.of(what, namespace)) {
+        const pod = what === "config" ? options.podOf(namespace, splitKey(key).name) : undefined;
+        const runtime = pod && runtimes.find(pod.metadata.uid ?? "");
+        if (runtime) retryNow(runtime, ctx.clock.now());
+        queue.add(key);
+      }
+    },
+    due(pod) {
+      const runtime = runtimes.find(pod.metadata.uid ?? "");
+      return runtime && endOfStage(viewOf(pod, runtime));
+    },
+    forget: (pod) => waiting.delete(keyOf(pod)),
+    stop: queue.stop,
+  };
+}

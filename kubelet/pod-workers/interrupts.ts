@@ -1,0 +1,90 @@
+/** Events in a pod's life that come at their own time, in any stage: probes, the deadline, eviction. */
+import { killing, type PodEvent } from "../events.js";
+import { isLimited } from "../inside/storage.js";
+import { atPace, type PacedDuration } from "../pace.js";
+import { nextProbe } from "../prober.js";
+import { allOf, inStopOrder, type PodRuntime } from "../runtime-manager/runtime.js";
+import { endPod } from "../runtime-manager/stopping.js";
+import type { PodView } from "./view.js";
+
+export interface Interrupt {
+  /** Milliseconds of the clock. */
+  readonly at: number;
+  /** No client waits for it, as it repeats for as long as the pod lives. */
+  readonly isRoutine?: boolean;
+  /** Changes the runtime. `silent`: the status does not change. */
+  apply(): { readonly events: PodEvent[]; readonly silent?: true };
+}
+
+/** Fails a pod: its containers are stopped, and its phase becomes Failed. Source: pod_workers.go, with status_manager.go. */
+function failPod(view: PodView, failure: NonNullable<PodRuntime["failure"]>): PodEvent[] {
+  const running = inStopOrder(view.runtime);
+  endPod(view);
+  view.runtime.failure = failure;
+  return running.map((c) => killing(c));
+}
+
+const DEADLINE = { reason: "DeadlineExceeded", message: "Pod was active on the node longer than the specified deadline" } as const;
+
+/** An interrupt so many seconds after the pod's start. */
+const afterStart = ({ runtime: { startTime } }: PodView, seconds: number | undefined, apply: () => PodEvent[]): Interrupt | undefined =>
+  seconds === undefined || !startTime ? undefined : { at: Date.parse(startTime) + seconds * 1000, apply: () => ({ events: apply() }) };
+
+/** Source: pkg/kubelet/active_deadline.go. */
+const deadline = (view: PodView): Interrupt | undefined =>
+  afterStart(view, view.pod.spec.activeDeadlineSeconds, () => [{ type: "Normal", ...DEADLINE }, ...failPod(view, DEADLINE)]);
+
+/** The memory that the eviction message shows as available: less than the 100Mi that the kubelet keeps free. */
+const LEFT = "89364Ki";
+
+/** The message names a simulated usage for each container, which is above its request. Source: pkg/kubelet/eviction/helpers.go evictionMessage. */
+function evictionMessage(view: PodView): string {
+  const of = view.runtime.containers
+    .filter((c) => c.role !== "init" && c.state.kind === "running")
+    .map((c) => `Container ${c.spec.name} was using 1048576Ki, request is ${c.spec.resources?.requests?.memory ?? "0"}, has larger consumption of memory. `);
+  return `The node was low on resource: memory. Threshold quantity: 100Mi, available: ${LEFT}. ${of.join("")}`;
+}
+
+const eviction = (view: PodView): Interrupt | undefined =>
+  afterStart(view, view.behaviour.evictedAfter?.(view.pod), () => {
+    const message = evictionMessage(view);
+    view.evicts(view.runtime.node);
+    return [{ type: "Warning", reason: "Evicted", message }, ...failPod(view, { reason: "Evicted", message, disruption: true })];
+  });
+
+/** How often the disk usage of pods is checked: evictionMonitoringPeriod. */
+const COUNTING: PacedDuration = { instant: 1000, brisk: 1000, real: 10_000 };
+
+/** Checked only while programs run, as only they can write files. */
+function storageEviction(view: PodView): Interrupt | undefined {
+  const { runtime, pod, pace, now } = view;
+  const programs = allOf(runtime).flatMap(({ program }) => (program?.isToBeCounted ? program : []));
+  if (programs.length === 0 || !isLimited(pod)) {
+    delete runtime.countAt;
+    return undefined;
+  }
+  runtime.countAt ??= now + atPace(COUNTING, pace);
+  return {
+    at: runtime.countAt,
+    isRoutine: true,
+    apply() {
+      delete runtime.countAt;
+      for (const program of programs) program.counted();
+      const message = view.runtimes.excess(pod, runtime);
+      if (message === undefined) return { events: [], silent: true };
+      return { events: [{ type: "Warning", reason: "Evicted", message }, ...failPod(view, { reason: "Evicted", message })] };
+    },
+  };
+}
+
+/** The next interrupt; undefined where there is none. */
+export function nextInterrupt(view: PodView): Interrupt | undefined {
+  const { pod, runtime } = view;
+  if (runtime.terminated) return undefined;
+  // of a pod that is being deleted, only readiness probes still run. Source: prober/worker.go doProbe
+  if (pod.metadata.deletionTimestamp) return nextProbe(view, ["readiness"]);
+  let next: Interrupt | undefined;
+  const all = [deadline(view), eviction(view), storageEviction(view), nextProbe(view)];
+  for (const one of all) if (one && (!next || one.at < next.at)) next = one;
+  return next && { ...next, isRoutine: all.every((one) => !one || one.isRoutine) };
+}

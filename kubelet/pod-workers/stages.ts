@@ -1,0 +1,81 @@
+/** The stages in the life of a pod. Most are defined in the part of the kubelet that they belong to. */
+import { timestamp } from "../../client/helpers/time.js";
+import { PREPARING } from "../devices/preparing.js";
+import type { PodEvent } from "../events.js";
+import { AT_ONCE, type PacedDuration } from "../pace.js";
+import { ANEW } from "../runtime-manager/anew.js";
+import { ENDING } from "../runtime-manager/ending.js";
+import { REPLACING } from "../runtime-manager/replacing.js";
+import { RETRYING } from "../runtime-manager/retrying.js";
+import { RUNNING } from "../runtime-manager/running.js";
+import { SANDBOX } from "../runtime-manager/sandbox.js";
+import { startPodContainer } from "../runtime-manager/starting.js";
+import { STOPPING } from "../runtime-manager/stopping.js";
+import { backedOff, startable } from "../runtime-manager/turns.js";
+import { MOUNTING } from "../volume-manager/mounting.js";
+import type { PodView } from "./view.js";
+
+/**
+ * A stage in a pod's life. The pod is in the first stage of the table that matches. After its duration the stage changes the runtime, from which the status
+ * follows. Stages without a duration share one status write.
+ */
+export interface PodStage {
+  readonly name: string;
+  match(view: PodView): boolean;
+  duration(view: PodView): PacedDuration;
+  apply(view: PodView): PodEvent[];
+  /** The earliest time of the stage in milliseconds, at any pace. */
+  notBefore?(view: PodView): number;
+  /** Until `notBefore`, the stage does not delay later stages of the table, which can be about other containers. */
+  readonly yields?: true;
+  /** No client waits for it, as it repeats for as long as the pod lives. */
+  isRoutine?(view: PodView): boolean;
+  /** The stage does not change the status. */
+  readonly silent?: true;
+}
+
+/** The stages of a pod that is not being deleted, in order. */
+const STARTING: readonly PodStage[] = [
+  {
+    name: "accepted",
+    match: ({ runtime }) => !runtime.startTime,
+    duration: () => AT_ONCE,
+    apply: (view) => {
+      view.runtime.startTime = timestamp(view.now);
+      return [];
+    },
+  },
+  ...MOUNTING,
+  PREPARING,
+  SANDBOX,
+  ANEW,
+  {
+    name: "containers started",
+    match: ({ runtime }) => startable(runtime).some((c) => !backedOff(c)),
+    duration: () => ({ brisk: 400, real: 1500 }),
+    apply: (view) =>
+      startable(view.runtime)
+        .filter((c) => !backedOff(c))
+        .flatMap((c) => startPodContainer(view, c)),
+  },
+  ...REPLACING,
+  ...RUNNING,
+  ...ENDING,
+  ...RETRYING,
+];
+
+/** The pod's present stage: the first one that matches and does not yield, or else the one that comes next. */
+export function stageOf(view: PodView): PodStage | undefined {
+  let next: PodStage | undefined;
+  let soonest = Number.POSITIVE_INFINITY;
+  for (const stage of view.pod.metadata.deletionTimestamp ? STOPPING : STARTING) {
+    if (!stage.match(view)) continue;
+    const at = stage.yields ? (stage.notBefore?.(view) ?? 0) : 0;
+    if (at <= view.now) return stage;
+    if (at < soonest) {
+      next = stage;
+      soonest = at;
+    }
+  }
+  return next;
+}

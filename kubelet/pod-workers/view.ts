@@ -1,0 +1,29 @@
+import type { Pod } from "../../client/api.js";
+import type { Behaviour } from "../behaviour.js";
+import type { ImageManager } from "../image-manager.js";
+import type { Runner } from "../inside/runner.js";
+import type { Pace } from "../pace.js";
+import type { RuntimeManager } from "../runtime-manager/index.js";
+import type { PodRuntime } from "../runtime-manager/runtime.js";
+import type { VolumeManager } from "../volume-manager/index.js";
+
+/** A pod at one moment: everything that a step in its life may read, and the runtime that it changes. */
+export interface PodView {
+  readonly pod: Pod;
+  readonly runtime: PodRuntime;
+  /** Milliseconds of the clock. */
+  readonly now: number;
+  readonly behaviour: Behaviour;
+  readonly pace: Pace;
+  /** The shortest time of a graceful stop, in milliseconds. */
+  readonly shortestStopMs: number;
+  readonly images: Pick<ImageManager, "ensureImageExists" | "missingSecrets">;
+  readonly volumes: Pick<VolumeManager, "areReady" | "unprocessed" | "unattached" | "faults" | "setUp">;
+  /** `faultOf`: why the pod cannot have the devices that it claims. */
+  readonly devices: { faultOf(pod: Pod): string | undefined };
+  readonly runtimes: Pick<RuntimeManager, "environmentFault" | "creationFault" | "mountFault" | "excess" | "address">;
+  /** Runs programs in the containers; undefined where no programs run. */
+  readonly runner?: Runner;
+  /** The node evicts a pod for lack of memory. */
+  evicts(node: string): void;
+}

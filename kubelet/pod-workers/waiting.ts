@@ -1,0 +1,31 @@
+import type { PodRuntime } from "../runtime-manager/runtime.js";
+
+const lacksConfig = ({ mounted, mounting, containers }: PodRuntime): boolean =>
+  (!mounted && mounting !== undefined) || containers.some((c) => c.configAt !== undefined);
+
+/** Pods (`namespace/name`) that wait for objects in their namespace. */
+export class WaitingPods {
+  private readonly lists = { volumes: new Set<string>(), config: new Set<string>() };
+
+  /** Notes what the pod waits for, if anything. */
+  add(key: string, runtime: PodRuntime): void {
+    if (!runtime.mounted && !runtime.terminated) this.lists.volumes.add(key);
+    if (lacksConfig(runtime)) this.lists.config.add(key);
+  }
+
+  delete(key: string): void {
+    this.lists.volumes.delete(key);
+    this.lists.config.delete(key);
+  }
+
+  /** The pods that wait for a claim, or for a ConfigMap or Secret. */
+  of(what: "volumes" | "config", namespace = ""): string[] {
+    return [...this.lists[what]].filter((key) => key.startsWith(`${namespace}/`));
+  }
+}
+
+/** Ends the back-off of steps that failed because an object was missing. */
+export function retryNow(runtime: PodRuntime, now: number): void {
+  if (runtime.mounting) runtime.mounting = { ...runtime.mounting, retryAt: now };
+  for (const c of runtime.containers) if (c.configAt !== undefined) c.configAt = now;
+}

@@ -1,0 +1,94 @@
+/** What the kube-proxy of each node answers over HTTP. Sources: pkg/proxy/healthcheck, cmd/kube-proxy/app/server.go serveMetrics. */
+import type { Informers } from "../client/client.js";
+import type { Node } from "../client/api.js";
+import type { Addresses } from "./addresses.js";
+import { isProxied, type StoredService, servicesIn, slicesByService } from "./endpoints.js";
+import { isStopped } from "./node/status.js";
+
+export interface ProxyResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+/** Answers a request for a path. */
+export type ProxyAnswerer = (path: string) => ProxyResponse;
+
+/** Which server listens at an address of a node; undefined: none of kube-proxy's. `from`: the client's address. */
+export type ProxyPorts = (address: string, port: number, from: string) => ProxyAnswerer | undefined;
+
+interface ProxyServerOptions {
+  readonly informers: Informers;
+  readonly addresses: Pick<Addresses, "node">;
+  now(): number;
+}
+
+const [HEALTH_PORT, STATUS_PORT] = [10_256, 10_249];
+/** Whether kube-proxy can listen there: its own ports, and the range of node ports, which has those of health checks. */
+export const isProxyPort = (port: number): boolean => port === HEALTH_PORT || port === STATUS_PORT || (port >= 30_000 && port <= 32_767);
+const BY_HEALTH_PORT = "proxy/health";
+const LOOPBACK = "127.0.0.1";
+/** The cluster autoscaler taints a node with it before the node goes. */
+const TO_BE_DELETED = "ToBeDeletedByClusterAutoscaler";
+
+const NO_SNIFFING = { "x-content-type-options": "nosniff" };
+const JSON_TYPE = { ...NO_SNIFFING, "content-type": "application/json" };
+const TEXT = { ...NO_SNIFFING, "content-type": "text/plain; charset=utf-8" };
+const text = (body: string, status = 200): ProxyResponse => ({ status, headers: TEXT, body });
+const NOT_FOUND = text("404 page not found\n", 404);
+
+/** mockube's services follow each change at once, so kube-proxy itself is always healthy. */
+function proxyHealth(node: Node, now: number, path: string): ProxyResponse {
+  if (path !== "/healthz" && path !== "/livez") return NOT_FOUND;
+  const isEligible = !node.metadata.deletionTimestamp && !node.spec?.taints?.some(({ key }) => key === TO_BE_DELETED);
+  const time = new Date(now).toISOString();
+  const isHealthz = path === "/healthz";
+  const health = {
+    lastUpdated: time,
+    currentTime: time,
+    ...(isHealthz ? { nodeEligible: isEligible } : {}),
+    healthy: true,
+    status: { IPv4: { lastUpdated: time, healthy: true } },
+  };
+  return { status: isHealthz && !isEligible ? 503 : 200, headers: JSON_TYPE, body: JSON.stringify(health) };
+}
+
+function proxyStatus(path: string): ProxyResponse {
+  if (path === "/proxyMode") return text("iptables");
+  if (path === "/healthz") return text("ok");
+  return path === "/metrics" ? text("mockube has no metrics of kube-proxy\n", 501) : NOT_FOUND;
+}
+
+/** A load balancer asks this to learn which nodes have endpoints of the service. */
+function serviceHealth({ metadata: { namespace, name } }: StoredService, localEndpoints: number): ProxyResponse {
+  const headers = { ...JSON_TYPE, "x-load-balancing-endpoint-weight": `${localEndpoints}` };
+  const body = JSON.stringify({ service: { namespace, name }, localEndpoints, serviceProxyHealthy: true }, null, "\t");
+  return { status: localEndpoints > 0 ? 200 : 503, headers, body };
+}
+
+export function createProxyPorts({ informers, addresses, now }: ProxyServerOptions): ProxyPorts {
+  const services = servicesIn(informers);
+  const slicesOf = slicesByService(informers);
+  services.addIndex(BY_HEALTH_PORT, (service) => {
+    const { type, externalTrafficPolicy, healthCheckNodePort } = service.spec ?? {};
+    const isChecked = type === "LoadBalancer" && externalTrafficPolicy === "Local" && healthCheckNodePort && isProxied(service);
+    return isChecked ? [`${healthCheckNodePort}`] : [];
+  });
+
+  /** The addresses of ready endpoints on the node. */
+  const countOn = (node: Node, service: StoredService, isIPv6: boolean): number => {
+    const slices = slicesOf(service).filter(({ addressType }) => (addressType === "IPv6") === isIPv6);
+    const local = slices.flatMap(({ endpoints }) => endpoints ?? []).filter(({ nodeName }) => nodeName === node.metadata.name);
+    return new Set(local.flatMap(({ conditions, addresses: own }) => (conditions?.ready === false ? [] : (own?.slice(0, 1) ?? [])))).size;
+  };
+
+  return (address, port, from) => {
+    const node = addresses.node(address);
+    if (!node || isStopped(node)) return undefined;
+    if (port === HEALTH_PORT) return (path) => proxyHealth(node, now(), path);
+    // this server listens on the node's loopback address only
+    if (port === STATUS_PORT) return from === LOOPBACK ? proxyStatus : undefined;
+    const [service] = services.byIndex(BY_HEALTH_PORT, `${port}`);
+    return service && (() => serviceHealth(service, countOn(node, service, address.includes(":"))));
+  };
+}

@@ -1,0 +1,106 @@
+/** Knows which containers run on the nodes, and starts and stops them. Source: pkg/kubelet/kuberuntime/kuberuntime_manager.go. */
+import type { Pod } from "../../client/api.js";
+import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import type { Behaviour } from "../behaviour.js";
+import { validateEnvironment, type Lookup } from "../config.js";
+import { FOR_EVER } from "../course.js";
+import type { PodEvent } from "../events.js";
+import type { ConfigHistory } from "../inside/config-history.js";
+import { createRunner, type Runner } from "../inside/runner.js";
+import { findStorageExcess } from "../inside/storage.js";
+import { createWorld } from "../inside/surroundings.js";
+import type { InsideOptions, KubeletEnvironment } from "../inside/types.js";
+import type { AddressAllocator } from "../network.js";
+import { recoverRuntime } from "./recover.js";
+import { allOf, type ContainerRuntime, type PodRuntime } from "./runtime.js";
+import { validateSeccompProfile } from "./seccomp.js";
+
+export interface RuntimeManagerOptions {
+  readonly network: Pick<AddressAllocator, "allocate" | "nodeIP" | "release">;
+  /** Needed to run programs in containers. */
+  readonly inside?: InsideOptions & { readonly place: KubeletEnvironment };
+  behaviourOn(node: string): Behaviour;
+  /** ConfigMaps and Secrets of a namespace. */
+  lookup(namespace: string): Lookup;
+  /** Changes of ConfigMaps and Secrets that volumes show only after a while. Undefined: they show them at once. */
+  readonly history?: ConfigHistory | undefined;
+  /** Called for each pod that the kubelet sees for the first time, also after a restart. */
+  recovered(pod: Pod, runtime: PodRuntime): void;
+  /** Programs of the pod have changed something by themselves. */
+  moved(runtime: PodRuntime): void;
+  tell(runtime: PodRuntime, events: readonly PodEvent[]): void;
+}
+
+export interface RuntimeManager extends RunningController {
+  /** Runs programs in the containers; undefined where no programs run. */
+  readonly runner: Runner | undefined;
+  /** The runtime of a pod, which is created on the first call. */
+  of(pod: Pod): PodRuntime;
+  find(uid: string): PodRuntime | undefined;
+  /** What is missing for the container's environment; undefined when it is complete. */
+  environmentFault(pod: Pod, c: ContainerRuntime): string | undefined;
+  /** Why the container runtime cannot create the container; undefined when it can. */
+  creationFault(pod: Pod, c: ContainerRuntime): string | undefined;
+  /** Why a mount does not fit the container's image; undefined when it does. */
+  mountFault(pod: Pod, c: ContainerRuntime): string | undefined;
+  /** Why the pod is evicted for its disk usage; undefined when it can stay. */
+  excess(pod: Pod, runtime: PodRuntime): string | undefined;
+  /** The pod's address: one of its own, or the node's with `hostNetwork`. Undefined: none is left. */
+  address(pod: Pod): string | undefined;
+  /** The pod is deleted. */
+  forget(pod: Pod): void;
+}
+
+export function createRuntimeManager(ctx: ControllerContext, options: RuntimeManagerOptions): RuntimeManager {
+  const { network, inside, lookup, moved, tell } = options;
+  const world = createWorld(ctx, options, inside?.place);
+  /** By the pod's uid. */
+  const runtimes = new Map<string, PodRuntime>();
+  const find = (uid: string): PodRuntime | undefined => runtimes.get(uid);
+  const runner = inside && createRunner({ ...inside, world, clock: ctx.clock, pods: () => runtimes.values(), find, moved, tell });
+
+  /** Restarts the programs of running containers after a restart of mockube. */
+  const resume = (pod: Pod, runtime: PodRuntime, { start }: Runner): void => {
+    const behaviour = options.behaviourOn(runtime.node);
+    for (const c of allOf(runtime)) {
+      if (c.state.kind !== "running") continue;
+      const course = behaviour.course(pod, c.spec, c.role);
+      // a container from an earlier version of mockube keeps running without a program, although its command would now end at once
+      if (c.course && course.run?.seconds === 0) continue;
+      c.course = c.course ? { ...course, run: FOR_EVER } : course;
+      start(pod, runtime, c);
+    }
+  };
+
+  return {
+    runner,
+    of(pod) {
+      const uid = pod.metadata.uid ?? "";
+      const known = runtimes.get(uid);
+      if (known) return known;
+      const runtime = recoverRuntime(pod, ctx.clock.now());
+      options.recovered(pod, runtime);
+      runtimes.set(uid, runtime);
+      if (runner) resume(pod, runtime, runner);
+      return runtime;
+    },
+    find,
+    environmentFault: (pod, c) => validateEnvironment(pod, c.spec, lookup(pod.metadata.namespace ?? "")) ?? world.faultOf(pod, c),
+    creationFault: (pod, c) => inside && validateSeccompProfile(pod, c.spec, (path) => inside.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined),
+    mountFault: (pod, c) => inside && world.mountFault(pod, c, inside.containers),
+    excess: (pod, runtime) => inside && findStorageExcess(pod, runtime, inside),
+    address: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) => (hostNetwork ? network.nodeIP(nodeName) : network.allocate(nodeName, uid)),
+    forget(pod) {
+      const { uid = "" } = pod.metadata;
+      const runtime = runtimes.get(uid);
+      if (runtime) runner?.forget(runtime);
+      world.forget(pod);
+      runtimes.delete(uid);
+      network.release(uid);
+    },
+    stop() {
+      runner?.stopAll();
+      world.stop();
+    },
+  };
+}

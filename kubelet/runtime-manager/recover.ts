@@ -1,0 +1,57 @@
+import type { Pod } from "../../client/api.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type * as core from "../../api/kinds/schema/api/core.v1.js";
+import { heldImage, isOldID } from "../identity.js";
+import { allOf, type ContainerExit, isOfJob, newRuntime, type PodRuntime, statusesOf } from "./runtime.js";
+
+/** A container's exit and its probes are timed from these timestamps. One from the future, after the clock was set back, would delay them as long. */
+const notAfter = (now: number, time: string | null | undefined): string | null => (time && Date.parse(time) > now ? timestamp(now) : (time ?? null));
+
+const exitOf = (t: core.ContainerStateTerminated, now: number): ContainerExit => ({
+  exitCode: t.exitCode,
+  reason: t.reason ?? "",
+  ...(t.message ? { message: t.message } : {}),
+  startedAt: notAfter(now, t.startedAt),
+  finishedAt: notAfter(now, t.finishedAt),
+  containerID: t.containerID ?? "",
+});
+
+/** Restores a pod's runtime from its status, after a restart of the process or from a snapshot of the cluster. */
+export function recoverRuntime(pod: Pod, now: number): PodRuntime {
+  const runtime = newRuntime(pod, now);
+  const { status } = pod;
+  if (!status?.startTime) return runtime;
+  runtime.startTime = status.startTime;
+  if (status.podIP) {
+    runtime.mounted = true;
+    runtime.ip = status.podIP;
+    runtime.sandbox = { ip: status.podIP, running: true };
+  }
+  if (pod.metadata.deletionTimestamp && isPodTerminal(pod)) {
+    runtime.killed = true;
+    runtime.terminated = true;
+  }
+  const known = new Map<string, core.ContainerStatus>();
+  for (const s of statusesOf(pod)) known.set(s.name, s);
+  for (const c of allOf(runtime)) {
+    const s = known.get(c.spec.name);
+    if (!s) continue;
+    c.restarts = s.restartCount ?? 0;
+    c.ready = s.ready ?? false;
+    c.started = s.started ?? false;
+    if (s.containerID) {
+      c.id = s.containerID;
+      c.image = heldImage(c.spec.image ?? "");
+    }
+    // In an earlier version of mockube, containers outside of Jobs never ended by themselves. Those that still run keep running.
+    if (c.id && !isOfJob(pod) && isOldID(c.id, runtime.uid, c.spec.name, c.restarts)) c.course = { stopCode: 0 };
+    const last = s.lastState?.terminated && exitOf(s.lastState.terminated, now);
+    if (last) c.last = last;
+    if (s.state?.running) c.state = { kind: "running", startedAt: notAfter(now, s.state.running.startedAt) ?? "" };
+    else if (s.state?.terminated) c.state = { kind: "terminated", ...exitOf(s.state.terminated, now) };
+    // the status does not contain the end of the back-off, so that the container restarts at once
+    else if (s.state?.waiting?.reason === "CrashLoopBackOff" && last) c.state = { kind: "terminated", ...last };
+  }
+  return runtime;
+}

@@ -1,0 +1,57 @@
+/** Restarts containers whose image has changed. Source: kuberuntime_manager.go containerChanged, computePodActions. */
+import { killing, type PodEvent } from "../events.js";
+import { AT_ONCE, type Pace } from "../pace.js";
+import type { PodStage } from "../pod-workers/stages.js";
+import type { PodView } from "../pod-workers/view.js";
+import { shouldRestartContainer } from "./restart-policy.js";
+import type { ContainerRuntime } from "./runtime.js";
+import { startPodContainer } from "./starting.js";
+import { endContainer, graceOf, isUntold, stopMs } from "./stopping.js";
+import { isWaiting } from "./turns.js";
+
+/** Whether the spec has another image than the running container. Source: kuberuntime_manager.go containerChanged. */
+const isChanged = (c: ContainerRuntime): boolean => c.state.kind === "running" && c.role !== "init" && c.image?.name !== c.spec.image;
+
+/** Restarts a container with its new image, whatever the restart policy. Source: kuberuntime_manager.go computePodActions. */
+function replace(view: PodView, c: ContainerRuntime): PodEvent[] {
+  const events = [killing(c, `Container ${c.spec.name} definition changed, will be restarted`)];
+  endContainer(view, c);
+  if (c.state.kind !== "terminated") return events;
+  const { last, state } = c;
+  const { kind: _, ...exit } = state;
+  c.last = exit;
+  events.push(...startPodContainer(view, c));
+  // if the new image cannot start, the restart policy applies again
+  if (isWaiting(c) && !shouldRestartContainer(c, view.pod.spec?.restartPolicy ?? "Always", exit.exitCode)) {
+    c.state = state;
+    c.last = last;
+    delete c.pull;
+    delete c.configAt;
+  }
+  return events;
+}
+
+export const REPLACING: readonly PodStage[] = [
+  {
+    name: "changed, told to stop",
+    match: ({ runtime }) => runtime.containers.some((c) => isChanged(c) && isUntold(c)),
+    duration: () => AT_ONCE,
+    apply: ({ runtime, runner, pod }) => {
+      const changed = runtime.containers.filter((c) => isChanged(c) && isUntold(c));
+      runner?.stop(runtime, changed, graceOf(pod));
+      return [];
+    },
+    silent: true,
+  },
+  {
+    name: "image changed",
+    match: ({ runtime }) => runtime.containers.some(isChanged),
+    duration: (view) => {
+      const grace = graceOf(view.pod);
+      const changed = view.runtime.containers.filter(isChanged);
+      const at = (pace: Pace, ms: number): number => changed.reduce((most, c) => Math.max(most, stopMs(view, c, grace, pace, ms)), 0);
+      return { instant: at("instant", 0), brisk: at("brisk", 300) + 400, real: at("real", 1500) + 1500 };
+    },
+    apply: (view) => view.runtime.containers.filter(isChanged).flatMap((c) => replace(view, c)),
+  },
+];

@@ -1,0 +1,29 @@
+/** Decides whether a container that has ended is restarted, by the restart policy and the container's own rules. Pure. */
+import type { ContainerRestartRule } from "../../api/kinds/schema/api/core.v1.js";
+import type { ContainerRuntime, PodRuntime } from "./runtime.js";
+
+/** The reason in the status of containers that were removed to restart the whole pod. Source: kubelet_pods.go. */
+export const RESTARTING_ALL = "RestartingAllContainers";
+
+const covers = ({ exitCodes: { operator, values = [] } = {} }: ContainerRestartRule, exitCode: number): boolean =>
+  operator === "In" ? values.includes(exitCode) : operator === "NotIn" && !values.includes(exitCode);
+
+/** The first of the container's rules that matches the exit code. Source: pkg/api/v1/pod/util.go FindMatchingContainerRestartRule. */
+const ruleFor = ({ spec }: ContainerRuntime, exitCode: number): ContainerRestartRule | undefined =>
+  spec.restartPolicyRules?.find((rule) => covers(rule, exitCode));
+
+/** Source: ContainerShouldRestart. */
+export const shouldRestartContainer = (c: ContainerRuntime, podPolicy: string, exitCode: number): boolean => {
+  if (ruleFor(c, exitCode)) return true;
+  // an init container that has succeeded does not run again, whatever the policy
+  if (c.role === "init" && exitCode === 0) return false;
+  const policy = c.spec.restartPolicy ?? podPolicy;
+  return policy === "Always" || (policy === "OnFailure" && exitCode !== 0);
+};
+
+/** Whether a rule restarts the whole pod because this container has ended. */
+export const restartsAll = (c: ContainerRuntime): boolean =>
+  c.state.kind === "terminated" && !c.again && ruleFor(c, c.state.exitCode)?.action === "RestartAllContainers";
+
+/** Whether the whole pod must still be restarted. */
+export const needsPodRestart = ({ containers, terminated }: PodRuntime): boolean => !terminated && containers.some(restartsAll);

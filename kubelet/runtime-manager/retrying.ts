@@ -1,0 +1,75 @@
+/** Retries containers that have failed. Sources: kuberuntime_manager.go doBackOff, images/image_manager.go. */
+import { pullBacksOff } from "../events.js";
+import { AT_ONCE } from "../pace.js";
+import type { PodStage } from "../pod-workers/stages.js";
+import type { PodView } from "../pod-workers/view.js";
+import { backOff, crashLoopsAt, findContainersToRestart, rememberExit, showCrashLoop } from "./restarts.js";
+import type { ContainerRuntime } from "./runtime.js";
+import { startPodContainer } from "./starting.js";
+import { earliest, startable } from "./turns.js";
+
+/** Starts waiting containers again when their time has come. `prepare` changes a container before that. */
+const again = (name: string, at: (c: ContainerRuntime) => number | undefined, prepare?: (c: ContainerRuntime, now: number) => void): PodStage => ({
+  name,
+  yields: true,
+  match: ({ runtime }) => startable(runtime).some((c) => at(c) !== undefined),
+  duration: () => AT_ONCE,
+  notBefore: ({ runtime }) => earliest(startable(runtime), at),
+  apply: (view) =>
+    startable(view.runtime)
+      .filter((c) => (at(c) ?? Number.POSITIVE_INFINITY) <= view.now)
+      .flatMap((c) => {
+        prepare?.(c, view.now);
+        return startPodContainer(view, c);
+      }),
+});
+
+const newlyEnded = (view: PodView): ContainerRuntime[] => findContainersToRestart(view).filter((c) => c.retryAt === undefined);
+
+export const RETRYING: readonly PodStage[] = [
+  {
+    name: "failed",
+    match: (view) => newlyEnded(view).length > 0,
+    duration: () => AT_ONCE,
+    apply: (view) => newlyEnded(view).flatMap((c) => backOff(view, c)),
+  },
+  {
+    name: "backs off",
+    yields: true,
+    match: (view) => view.runtime.containers.some((c) => crashLoopsAt(view, c) !== undefined),
+    duration: () => AT_ONCE,
+    notBefore: (view) => earliest(view.runtime.containers, (c) => crashLoopsAt(view, c)),
+    apply: (view) => {
+      for (const c of view.runtime.containers) if ((crashLoopsAt(view, c) ?? Number.POSITIVE_INFINITY) <= view.now) showCrashLoop(view, c);
+      return [];
+    },
+  },
+  again(
+    "started again",
+    (c) => c.retryAt,
+    (c, now) => {
+      rememberExit(c);
+      delete c.retryAt;
+      delete c.again;
+      c.restartedAt = now;
+    },
+  ),
+  {
+    name: "pull backs off",
+    match: ({ runtime }) => startable(runtime).some((c) => c.state.kind === "waiting" && c.state.reason === "ErrImagePull"),
+    duration: () => ({ brisk: 1000, real: 10_000 }),
+    apply: ({ runtime }) =>
+      startable(runtime).flatMap((c) => {
+        if (c.state.kind !== "waiting" || c.state.reason !== "ErrImagePull" || !c.pull) return [];
+        const { needed, message } = c.pull;
+        c.state = { kind: "waiting", reason: "ImagePullBackOff", message: `Back-off pulling image "${needed.image}": ErrImagePull: ${message}` };
+        return pullBacksOff(c, needed);
+      }),
+  },
+  again("pull again", (c) => c.pull?.retryAt),
+  again(
+    "configured again",
+    (c) => c.configAt,
+    (c) => void delete c.configAt,
+  ),
+];

@@ -1,0 +1,129 @@
+/** The stages of running containers: how they become ready, and how they end by themselves. */
+import { timestamp } from "../../client/helpers/time.js";
+import { hookFailed, killing } from "../events.js";
+import { AT_ONCE, type PacedDuration, longest } from "../pace.js";
+import type { PodStage } from "../pod-workers/stages.js";
+import type { PodView } from "../pod-workers/view.js";
+import { isHeldBack, isProbed } from "../prober.js";
+import { allOf, type ContainerRuntime, stopContainer } from "./runtime.js";
+import { endContainer, graceOf, stoppedAt } from "./stopping.js";
+import { currentInit, earliest } from "./turns.js";
+
+/** How long it takes until a probe that always passes has passed. */
+const probed = (c: ContainerRuntime, probe: "startupProbe" | "readinessProbe"): PacedDuration => {
+  const p = c.spec[probe];
+  if (!p) return AT_ONCE;
+  const real = (p.initialDelaySeconds ?? 0) * 1000 + 500;
+  return isHeldBack(p) ? { instant: real, brisk: real, real } : { brisk: 250, real };
+};
+
+const isStarting = (view: PodView, c: ContainerRuntime): boolean =>
+  c.state.kind === "running" && !c.started && c.role !== "init" && c.postStart === undefined && !isProbed(view, c, "startup");
+
+/** When a running container ends by itself, in milliseconds. Infinite: never. Undefined: that is not known. */
+function endOf({ pod, behaviour }: PodView, c: ContainerRuntime): { at: number; exitCode: number; reason?: string } | undefined {
+  if (c.state.kind !== "running") return undefined;
+  // not known after a restart of the kubelet
+  c.course ??= behaviour.course(pod, c.spec, c.role);
+  const run = behaviour.run(pod, c);
+  return run && { at: Date.parse(c.state.startedAt) + Math.round(run.seconds * 1000), exitCode: run.exitCode, reason: run.reason };
+}
+
+/** When a container becomes ready, in milliseconds; infinite where it is ready already, never will be, or its readiness probe decides. */
+function readyAt(view: PodView, c: ContainerRuntime): number {
+  if (c.role === "init" || c.state.kind !== "running" || !c.started || c.ready || isProbed(view, c, "readiness")) return Number.POSITIVE_INFINITY;
+  const { pod, behaviour } = view;
+  return Date.parse(c.state.startedAt) + (behaviour.readyAfter?.(pod, c.spec) ?? 0) * 1000;
+}
+const nextEnd = (view: PodView): number => earliest(allOf(view.runtime), (c) => endOf(view, c)?.at);
+
+/**
+ * Whether a program that ran has ended. Clients then see the end and not the start, as with a real kubelet, which checks once a second: kubectl would attach
+ * to a container that is gone.
+ */
+const isPast = (view: PodView, end: number): boolean => allOf(view.runtime).some((one) => one.program?.isOver && endOf(view, one)?.at === end);
+const nextReady = (view: PodView): number => earliest(view.runtime.containers, (c) => readyAt(view, c));
+
+/** The stages from the start of containers to their end. */
+export const RUNNING: readonly PodStage[] = [
+  {
+    name: "started",
+    match: (view) => view.runtime.containers.some((c) => isStarting(view, c)),
+    duration: (view) => longest(view.runtime.containers.filter((c) => isStarting(view, c)).map((c) => probed(c, "startupProbe"))),
+    apply: (view) => {
+      for (const c of view.runtime.containers) if (isStarting(view, c)) c.started = true;
+      return [];
+    },
+  },
+  {
+    name: "postStart hook failed",
+    match: ({ runtime }) => runtime.containers.some((c) => c.postStart === "failed"),
+    duration: () => AT_ONCE,
+    apply: ({ runtime, runner, pod }) => {
+      const failing = runtime.containers.filter((c) => c.postStart === "failed");
+      for (const c of failing) delete c.postStart;
+      runner?.stop(runtime, failing, graceOf(pod));
+      return failing.flatMap((c) => [hookFailed(c, "PostStart"), killing(c, "FailedPostStartHook")]);
+    },
+  },
+  {
+    name: "told to stop alone",
+    yields: true,
+    match: (view) => view.runtime.containers.some((c) => stoppedAt(view, c) !== undefined),
+    duration: () => AT_ONCE,
+    notBefore: (view) => earliest(view.runtime.containers, (c) => stoppedAt(view, c)),
+    apply: (view) => {
+      for (const c of view.runtime.containers) if ((stoppedAt(view, c) ?? Number.POSITIVE_INFINITY) <= view.now) endContainer(view, c);
+      return [];
+    },
+  },
+  {
+    name: "init container done",
+    match: (view) => {
+      const init = currentInit(view.runtime);
+      return init?.role === "init" && init.state.kind === "running" && !endOf(view, init);
+    },
+    duration: () => ({ brisk: 300, real: 2000 }),
+    apply: (view) => {
+      stopContainer(currentInit(view.runtime) as ContainerRuntime, 0, timestamp(view.now));
+      return [];
+    },
+  },
+  {
+    name: "ready",
+    yields: true,
+    match: (view) => {
+      const next = nextReady(view);
+      return next < Number.POSITIVE_INFINITY && next <= nextEnd(view);
+    },
+    duration: (view) => {
+      const next = nextReady(view);
+      return longest(view.runtime.containers.filter((c) => readyAt(view, c) === next).map((c) => probed(c, "readinessProbe")));
+    },
+    notBefore: nextReady,
+    apply: (view) => {
+      for (const c of view.runtime.containers) if (readyAt(view, c) <= view.now) c.ready = true;
+      return [];
+    },
+  },
+  {
+    name: "ended",
+    yields: true,
+    match: (view) => nextEnd(view) < Number.POSITIVE_INFINITY,
+    duration: (view) => (isPast(view, nextEnd(view)) ? AT_ONCE : { brisk: 1000, real: 2500 }),
+    notBefore: nextEnd,
+    isRoutine: (view) => {
+      const next = nextEnd(view);
+      const isAgain = (view.pod.spec?.restartPolicy ?? "Always") === "Always";
+      return isAgain && allOf(view.runtime).every((c) => endOf(view, c)?.at !== next || view.behaviour.run(view.pod, c) === c.course?.run);
+    },
+    apply: (view) => {
+      const { runtime } = view;
+      for (const c of allOf(runtime)) {
+        const end = endOf(view, c);
+        if (end && end.at <= view.now) stopContainer(c, end.exitCode, timestamp(view.now), end.reason);
+      }
+      return [];
+    },
+  },
+];

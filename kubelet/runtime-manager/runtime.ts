@@ -1,0 +1,214 @@
+import type { Pod } from "../../client/api.js";
+import { isSidecar } from "../../api/kinds/core/pod/visit.js";
+import type * as core from "../../api/kinds/schema/api/core.v1.js";
+import type { ContainerCourse } from "../course.js";
+import type { NeededImage } from "../events.js";
+import { containerID, type Held, heldImage } from "../identity.js";
+import type { ProbeResult } from "../inside/asking.js";
+import type { ContainerProgram } from "../inside/program.js";
+
+export type { Probe } from "../../api/kinds/schema/api/core.v1.js";
+
+/** A container of a pod's spec. An ephemeral one can name the container whose processes it sees. */
+export type ContainerSpec = core.Container & Pick<core.EphemeralContainer, "targetContainerName">;
+
+/** containerd's reason for a container that it could create, but not start. */
+export const START_ERROR = "StartError";
+/** containerd's exit code for such a container. Source: internal/cri/server/container_start.go StartContainer. */
+export const NOT_STARTED = 128;
+
+/** How a container ended. The times are in RFC 3339 format with whole seconds. */
+export interface ContainerExit {
+  readonly exitCode: number;
+  readonly reason: string;
+  readonly message?: string;
+  readonly startedAt: string | null;
+  readonly finishedAt: string | null;
+  readonly containerID: string;
+}
+
+/** The field of each probe in a container's spec. */
+export const PROBES = { startup: "startupProbe", readiness: "readinessProbe", liveness: "livenessProbe" } as const;
+export type ProbeType = keyof typeof PROBES;
+export interface ProbeMemory {
+  /** The number of the next round. */
+  round: number;
+  /** How many probes in a row have passed or failed. */
+  successes: number;
+  failures: number;
+  /** The answer of the container's program; `open` while the kubelet waits for it. */
+  answer?: ProbeResult | "open";
+}
+type ProbeMemories = { [T in ProbeType]?: ProbeMemory };
+
+/** What the simulated container runtime knows of one container. */
+export interface ContainerRuntime {
+  readonly spec: ContainerSpec;
+  /** `sidecar`: an init container with restartPolicy Always. `ephemeral`: a container for debugging. */
+  readonly role: "init" | "sidecar" | "main" | "ephemeral";
+  state:
+    | { readonly kind: "waiting"; readonly reason?: string; readonly message?: string }
+    | { readonly kind: "running"; readonly startedAt: string }
+    | ({ readonly kind: "terminated" } & ContainerExit);
+  /** How the container's previous run ended. */
+  last?: ContainerExit;
+  restarts: number;
+  started: boolean;
+  ready: boolean;
+  /** Set when the runtime has created the container. */
+  id?: string;
+  /** What was known of the container at its start, and the image that it started with. */
+  course?: ContainerCourse;
+  image?: Held;
+  /** The program in the container; undefined where mockube has none for it. */
+  program?: ContainerProgram;
+  /** The state of the postStart hook. The container counts as started only after it. */
+  postStart?: "open" | "failed";
+  /** Failures in a row, for the back-off. */
+  crashes?: number;
+  /** When it was last restarted, in milliseconds. */
+  restartedAt?: number;
+  /** When it restarts after a failure, in milliseconds. */
+  retryAt?: number;
+  /** It was stopped to be restarted, whatever its exit code. */
+  again?: true;
+  /** The results of its probes since its start. */
+  probes?: ProbeMemories;
+  /** When the kubelet checks again for the objects that its environment needs, in milliseconds. */
+  configAt?: number;
+  /** The failed image pull: the number of failures, and the time of the next try in milliseconds. */
+  pull?: { readonly failures: number; readonly retryAt: number; readonly message: string; readonly needed: NeededImage };
+}
+
+/** A pod as its node knows it, from which the kubelet makes the status. The kubelet reads the status from the API only after a restart. */
+export interface PodRuntime {
+  readonly uid: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly node: string;
+  startTime?: string;
+  /** The volumes are mounted. */
+  mounted: boolean;
+  /** The pod's sandbox with its address, also after it has stopped. */
+  sandbox?: { readonly ip: string; running: boolean };
+  /** The pod's address, which stays in the status when the sandbox is gone. */
+  ip?: string;
+  readonly containers: ContainerRuntime[];
+  /** Ephemeral containers start once, and do not affect the pod's phase. */
+  readonly ephemeral: ContainerRuntime[];
+  /** When the pod came into its present stage, in milliseconds. */
+  since: number;
+  /** The name of that stage. */
+  waitingFor?: string;
+  /** The runtime has changed since the last status write. */
+  dirty: boolean;
+  /** The metadata.generation of the spec that the runtime has. */
+  generation?: number;
+  /** The containers were told to stop. */
+  killed: boolean;
+  /** All containers have stopped, and none starts again. */
+  terminated: boolean;
+  /** Why the kubelet has failed the pod. `disruption`: the status gets a `DisruptionTarget` condition. */
+  failure?: { readonly reason: string; readonly message: string; readonly disruption?: true };
+  /** When the pod's disk usage is checked next, in milliseconds. */
+  countAt?: number;
+  /** Failed mounts: the number of failures, and the time of the next try in milliseconds. */
+  mounting?: { readonly failures: number; readonly retryAt: number };
+  /** When the pod's devices are tried next after a failure, in milliseconds. */
+  preparesAt?: number;
+  /** When the sandbox is tried again after no address was left for it, in milliseconds. */
+  sandboxRetryAt?: number;
+}
+
+/** The statuses of all containers of the pod, as the API has them. */
+export function statusesOf({ status }: Pod): core.ContainerStatus[] {
+  const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = status ?? {};
+  return [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses];
+}
+
+/** Whether a Job controls the pod. */
+export const isOfJob = (pod: Pod): boolean => pod.metadata.ownerReferences?.some((ref) => ref.controller === true && ref.kind === "Job") ?? false;
+
+/** Helm waits for the end of its hooks, and Tekton for the end of its tasks. */
+const isAwaited = ({ metadata }: Pod): boolean => (metadata.annotations?.["helm.sh/hook"] ?? metadata.labels?.["tekton.dev/taskRun"]) !== undefined;
+
+/** Whether the pod does work that ends. */
+export const isWork = (pod: Pod): boolean => isOfJob(pod) || ((pod.spec.restartPolicy ?? "Always") !== "Always" && isAwaited(pod));
+
+/**
+ * A container that has never started. With init containers, all containers first wait as PodInitializing. Source: kubelet_pods.go
+ * convertToAPIContainerStatuses.
+ */
+export const newContainer = (pod: Pod, spec: ContainerSpec, role: ContainerRuntime["role"]): ContainerRuntime => ({
+  spec,
+  role,
+  state: { kind: "waiting", reason: pod.spec.initContainers?.length ? "PodInitializing" : "ContainerCreating" },
+  restarts: 0,
+  started: false,
+  ready: false,
+});
+
+/** The runtime of a pod that has not started yet. */
+export function newRuntime(pod: Pod, now: number): PodRuntime {
+  const of = (role: ContainerRuntime["role"], specs: readonly ContainerSpec[] = []): ContainerRuntime[] => specs.map((spec) => newContainer(pod, spec, role));
+  const inits: ContainerSpec[] = pod.spec?.initContainers ?? [];
+  return {
+    uid: pod.metadata.uid ?? "",
+    namespace: pod.metadata.namespace ?? "",
+    name: pod.metadata.name ?? "",
+    node: pod.spec?.nodeName ?? "",
+    mounted: false,
+    // concat, as a spread would allocate room for sixteen more elements
+    containers: inits.map((c) => newContainer(pod, c, isSidecar(c) ? "sidecar" : "init")).concat(of("main", pod.spec?.containers)),
+    ephemeral: of("ephemeral", pod.spec?.ephemeralContainers),
+    since: now,
+    dirty: false,
+    ...(pod.metadata.generation !== undefined ? { generation: pod.metadata.generation } : {}),
+    killed: false,
+    terminated: false,
+  };
+}
+
+/** All containers of the pod, with the ephemeral ones. */
+export const allOf = ({ containers, ephemeral }: PodRuntime): readonly ContainerRuntime[] =>
+  ephemeral.length > 0 ? [...containers, ...ephemeral] : containers;
+
+/** Marks a container as running. */
+export function startContainer(runtime: PodRuntime, container: ContainerRuntime, at: string): void {
+  // Source: kuberuntime_container.go startContainer: it counts as a restart when the container existed before
+  if (container.id) container.restarts++;
+  if (container.image?.name !== container.spec.image) container.image = heldImage(container.spec.image ?? "");
+  container.id = containerID(runtime.uid, container.spec.name, container.restarts);
+  container.state = { kind: "running", startedAt: at };
+  // prober_manager.go: an init container has no startup probe, and counts as started while it runs.
+  container.started = container.role === "init";
+  container.ready = false;
+  delete container.probes;
+  delete container.postStart;
+}
+
+/** The running containers in the order in which they stop: sidecars last, in the reverse order of their start. Source: kuberuntime_termination_order.go. */
+export const inStopOrder = (runtime: PodRuntime): ContainerRuntime[] => {
+  const running = allOf(runtime).filter((c) => c.state.kind === "running");
+  const isInit = (c: ContainerRuntime): boolean => c.role === "init" || c.role === "sidecar";
+  return [...running.filter((c) => !isInit(c)), ...running.filter(isInit).reverse()];
+};
+
+/** Marks a running container as ended. `reason` and `message` are needed only where the exit code does not explain the end. */
+export function stopContainer(container: ContainerRuntime, exitCode: number, at: string, reason?: string, message?: string): void {
+  if (container.state.kind !== "running") return;
+  const said = container.program?.end(exitCode);
+  const words = message ?? said;
+  delete container.program;
+  container.state = {
+    kind: "terminated",
+    exitCode,
+    reason: reason ?? (exitCode === 0 ? "Completed" : "Error"),
+    ...(words === undefined ? {} : { message: words }),
+    startedAt: container.state.startedAt,
+    finishedAt: at,
+    containerID: container.id ?? "",
+  };
+  container.ready = container.role === "init" && exitCode === 0;
+  container.started = false;
+}

@@ -1,0 +1,25 @@
+/** Creates a pod's sandbox. Without a pod IP there is no sandbox, so no container starts. Source: kuberuntime_manager.go SyncPod. */
+import { sandboxID } from "../identity.js";
+import type { PodStage } from "../pod-workers/stages.js";
+
+/** How long the kubelet waits after a failure: backOffPeriod in pod_workers.go. */
+const BACK_OFF_MS = 10_000;
+
+export const SANDBOX: PodStage = {
+  name: "sandbox ready",
+  match: ({ runtime }) => runtime.mounted && !runtime.sandbox && !runtime.terminated,
+  duration: () => ({ brisk: 300, real: 800 }),
+  notBefore: ({ runtime }) => runtime.sandboxRetryAt ?? 0,
+  isRoutine: ({ runtime }) => runtime.sandboxRetryAt !== undefined,
+  apply: ({ pod, runtime, runtimes, now }) => {
+    const ip = runtimes.address(pod);
+    if (ip === undefined) {
+      runtime.sandboxRetryAt = now + BACK_OFF_MS;
+      const cause = `failed to setup network for sandbox "${sandboxID(runtime.uid)}": no IP addresses available for node ${runtime.node}`;
+      return [{ type: "Warning", reason: "FailedCreatePodSandBox", message: `Failed to create pod sandbox: rpc error: code = Unknown desc = ${cause}` }];
+    }
+    runtime.ip = ip;
+    runtime.sandbox = { ip, running: true };
+    return [];
+  },
+};

@@ -1,0 +1,56 @@
+/** Starts one container: pulls its images, checks its configuration, runs it. Source: kuberuntime_container.go startContainer. */
+import type { Pod } from "../../client/api.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
+import { created, type NeededImage, creationFailed, notStarted, type PodEvent } from "../events.js";
+import type { PodView } from "../pod-workers/view.js";
+import { verifyRunAsNonRoot } from "../user.js";
+import { type ContainerSpec, type ContainerRuntime, NOT_STARTED, START_ERROR, startContainer, stopContainer } from "./runtime.js";
+
+/** How often the kubelet retries a failed start: pod_workers.go backOffPeriod. */
+const SYNC_MS = 10_000;
+/** containerd's start time for a container that could not start. */
+const NEVER = "1970-01-01T00:00:00Z";
+
+/** The images of a container, mounted ones first. Source: kuberuntime_manager.go getImageVolumes. */
+function neededImages({ spec }: Pod, { image = "", imagePullPolicy, volumeMounts = [] }: ContainerSpec): NeededImage[] {
+  const mounted = (spec.volumes ?? []).flatMap(({ name, image: source }: Volume): NeededImage[] =>
+    source && volumeMounts.some((mount) => mount.name === name) ? [{ image: source.reference ?? "", imagePullPolicy: source.pullPolicy, isMounted: true }] : [],
+  );
+  return [...mounted, { image, imagePullPolicy }];
+}
+
+/** Pulls an image if needed. False: that failed, and the container waits. */
+function ensureImage({ pod, behaviour, now, images }: PodView, c: ContainerRuntime, needed: NeededImage, events: PodEvent[]): boolean {
+  const { events: said, fault } = images.ensureImageExists({ pod, container: c, needed, behaviour, now });
+  events.push(...said);
+  if (!fault) return true;
+  c.pull = fault.pull;
+  c.state = { kind: "waiting", reason: fault.reason, message: fault.pull.message };
+  return false;
+}
+
+export function startPodContainer(view: PodView, c: ContainerRuntime): PodEvent[] {
+  const { pod, runtime, behaviour, now } = view;
+  const events: PodEvent[] = [];
+  if (!neededImages(pod, c.spec).every((needed) => ensureImage(view, c, needed, events))) return events;
+  delete c.pull;
+  const course = behaviour.course(pod, c.spec, c.role);
+  const unconfigured = view.runtimes.environmentFault(pod, c) ?? verifyRunAsNonRoot(pod, c.spec, course.user);
+  const fault = unconfigured ?? view.runtimes.creationFault(pod, c);
+  if (fault !== undefined) {
+    c.configAt = now + SYNC_MS;
+    c.state = { kind: "waiting", reason: unconfigured === undefined ? "CreateContainerError" : "CreateContainerConfigError", message: fault };
+    return [...events, creationFailed(c, fault)];
+  }
+  c.course = course;
+  startContainer(runtime, c, timestamp(now));
+  const unstartable = view.runtimes.mountFault(pod, c) ?? course.fault ?? view.runner?.start(pod, runtime, c);
+  if (unstartable === undefined) {
+    view.runner?.afterStart(runtime, c);
+    return [...events, ...created(c)];
+  }
+  c.state = { kind: "running", startedAt: NEVER };
+  stopContainer(c, NOT_STARTED, timestamp(now), START_ERROR, unstartable);
+  return [...events, ...notStarted(c, unstartable)];
+}

@@ -1,0 +1,99 @@
+/** Stops containers, and knows how long that takes. Source: kuberuntime_container.go killContainer. */
+import type { Pod } from "../../client/api.js";
+import { timestamp } from "../../client/helpers/time.js";
+import { milliseconds } from "../../api/machinery/int64.js";
+import { readCommand } from "../command.js";
+import { KILLED } from "../course.js";
+import { killing } from "../events.js";
+import { AT_ONCE, atPace, type PacedDuration, type Pace } from "../pace.js";
+import type { PodStage } from "../pod-workers/stages.js";
+import type { PodView } from "../pod-workers/view.js";
+import { allOf, type ContainerRuntime, inStopOrder, stopContainer } from "./runtime.js";
+
+/** Whether the container's program runs, and was not told to stop yet. */
+export const isUntold = ({ program }: ContainerRuntime): boolean => program?.isAwake === true && !program.stopping;
+export const untold = ({ runtime }: PodView): ContainerRuntime[] => inStopOrder(runtime).filter(isUntold);
+
+/** The time that the containers of a pod have to stop, in milliseconds. */
+export const graceOf = ({ spec }: Pod): number => milliseconds(spec.terminationGracePeriodSeconds ?? 30);
+
+/** Ends a running container as SIGTERM does. */
+export const endContainer = ({ pod, behaviour, now }: Pick<PodView, "pod" | "behaviour" | "now">, c: ContainerRuntime): void =>
+  stopContainer(c, behaviour.stopCode(pod, c) ?? KILLED, timestamp(now));
+
+/** Ends all containers of a pod for good. */
+export function endPod(view: PodView): void {
+  const { runtime } = view;
+  for (const c of inStopOrder(runtime)) endContainer(view, c);
+  if (runtime.sandbox) runtime.sandbox.running = false;
+  runtime.killed = true;
+  runtime.terminated = true;
+}
+
+/** How long a container's preStop hook takes, in milliseconds. */
+function hookMs({ spec: { lifecycle } }: ContainerRuntime): number {
+  const { exec, sleep } = lifecycle?.preStop ?? {};
+  return sleep ? milliseconds(sleep.seconds ?? 0) : 1000 * (exec ? readCommand([...(exec.command ?? [])]).seconds : 0);
+}
+
+/** A container has at least this time after SIGTERM, also where its preStop hook has used up the grace period. Source: minimumGracePeriodInSeconds. */
+const LEAST_MS = 2000;
+
+/** How long a container takes to stop, in milliseconds. At pace `real`, one that ignores SIGTERM uses its whole grace period. */
+export function stopMs(view: PodView, c: ContainerRuntime, grace: number, pace: Pace, ms: number): number {
+  if (c.state.kind !== "running") return 0;
+  const code = view.behaviour.stopCode(view.pod, c);
+  const stopping = c.program?.stopping;
+  const termMs = stopping ? (stopping.termMs ?? grace) : Math.min(grace, hookMs(c));
+  const longest = Math.max(grace, termMs + LEAST_MS);
+  if (code === undefined || stopping?.isBusy || (pace === "real" && c.course?.isDeaf && code === KILLED)) return longest;
+  return Math.min(longest, termMs + ms);
+}
+
+/** When a container has stopped whose pod keeps running, in milliseconds. */
+export function stoppedAt(view: PodView, c: ContainerRuntime): number | undefined {
+  const stopping = c.state.kind === "running" ? c.program?.stopping : undefined;
+  return stopping && stopping.since + stopMs(view, c, stopping.graceMs, view.pace, atPace({ brisk: 300, real: 1500 }, view.pace));
+}
+
+/**
+ * Pods stop at multiples of this time, so that pods that are deleted together are gone together. kubectl waits for them one by one, and would miss the
+ * deletion of a pod whose name is used again at once.
+ */
+const GONE_TOGETHER_MS = 100;
+
+const stopTime = (view: PodView): PacedDuration => {
+  const grace = Number(view.pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
+  const at = (pace: Pace, ms: number): number => allOf(view.runtime).reduce((most, c) => Math.max(most, stopMs(view, c, grace, pace, ms)), 0);
+  return { instant: at("instant", view.shortestStopMs), brisk: at("brisk", 300), real: at("real", 1500) };
+};
+
+/** The stages of a pod that is being deleted. */
+export const STOPPING: readonly PodStage[] = [
+  {
+    name: "told to stop",
+    match: ({ runtime }) => !runtime.killed,
+    duration: () => AT_ONCE,
+    apply: ({ runtime, runner, pod }) => {
+      runtime.killed = true;
+      const running = inStopOrder(runtime);
+      runner?.stop(runtime, running, Number(pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000);
+      return running.map((c) => killing(c));
+    },
+    silent: true,
+  },
+  {
+    name: "stopped",
+    match: ({ runtime }) => !runtime.terminated,
+    duration: stopTime,
+    // containers that do not run are gone at once, also where the clock stands still
+    notBefore: (view) => {
+      const takes = view.shortestStopMs > 0 ? atPace(stopTime(view), view.pace) : 0;
+      return takes > 0 ? Math.ceil((view.runtime.since + takes) / GONE_TOGETHER_MS) * GONE_TOGETHER_MS : 0;
+    },
+    apply: (view) => {
+      endPod(view);
+      return [];
+    },
+  },
+];

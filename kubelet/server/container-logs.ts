@@ -1,0 +1,45 @@
+/** Serves `/containerLogs/NAMESPACE/POD/CONTAINER`. Source: pkg/kubelet/server getContainerLogs. */
+import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
+import type { LogChunks } from "../logs/index.js";
+import type { KubeletHost } from "./host.js";
+
+/** An error whose message is the response. */
+export class ContainerLogError extends Error {
+  constructor(
+    readonly status: number,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+const UNREADABLE = '{"message": "Unable to decode query."}';
+const NUMBERS = ["tailLines", "limitBytes", "sinceSeconds"] as const;
+const FLAGS = ["follow", "previous", "timestamps"] as const;
+
+function optionsOf(query: URLSearchParams): PodLogOptions {
+  const tail = query.get("tail");
+  if (tail) query.delete("tailLines");
+  if (tail && tail !== "all") query.set("tailLines", tail);
+  const numbers = NUMBERS.flatMap((name) => {
+    const text = query.get(name);
+    if (text === null) return [];
+    if (!/^-?\d{1,15}$/.test(text)) throw new ContainerLogError(400, UNREADABLE);
+    if (Number(text) < (name === "tailLines" ? 0 : 1)) throw new ContainerLogError(422, '{"message": "Invalid request."}');
+    return [[name, Number(text)]];
+  });
+  const flags = FLAGS.filter((name) => query.has(name)).map((name) => [name, !["false", "0"].includes((query.get(name) ?? "").toLowerCase())]);
+  const texts = ["sinceTime", "stream"].filter((name) => query.get(name)).map((name) => [name, query.get(name)]);
+  return Object.fromEntries([...numbers, ...flags, ...texts]);
+}
+
+/** Throws ContainerLogError. */
+export function containerLog(host: KubeletHost, namespace: string, name: string, container: string, query: URLSearchParams): Promise<LogChunks> {
+  const options = optionsOf(query);
+  const pod = host.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
+  if (!pod) throw new ContainerLogError(404, `pod ${JSON.stringify(name)} does not exist`);
+  const { initContainers = [], containers = [], ephemeralContainers = [] } = pod.spec ?? {};
+  if (![...initContainers, ...containers, ...ephemeralContainers].some((one) => one.name === container))
+    throw new ContainerLogError(404, `container ${JSON.stringify(container)} not found in pod ${JSON.stringify(name)}`);
+  return host.log({ namespace, pod: name, uid: pod.metadata.uid ?? "", container }, options);
+}

@@ -1,0 +1,96 @@
+/** The API as a process sees it that runs only some of the nodes: their Node objects, the pods on them, and all objects of other kinds. */
+import type { Informer, InformerHandler, Informers, ResourceRef } from "../../client/client.js";
+import { NODES, type Node, PODS, type Pod } from "../../client/api.js";
+
+export interface OwnNodes {
+  readonly informers: Informers;
+  has(node: string): boolean;
+  /** The process runs this node from now on: to its kubelet, the Node and its pods are new. */
+  add(node: string): void;
+  /** Another process runs it: to the kubelet here, the pods and the Node are gone. */
+  delete(node: string): void;
+}
+
+const BY_NODE = "ownnodes/node";
+
+/** An informer of the objects that belong to own nodes. */
+class OwnObjects<T extends Node | Pod> implements Informer<T> {
+  private readonly handlers = new Set<InformerHandler<T>>();
+
+  constructor(
+    private readonly all: Informer<T>,
+    private readonly nodeOf: (object: T) => string,
+    private readonly own: ReadonlySet<string>,
+  ) {
+    all.addIndex(BY_NODE, (object) => [nodeOf(object)]);
+    all.handle({
+      add: (object) => this.tell(undefined, object),
+      update: (object, old) => this.tell(old, object),
+      delete: (object) => this.tell(object, undefined),
+    });
+  }
+
+  private readonly isOwn = (object: T | undefined): object is T => object !== undefined && this.own.has(this.nodeOf(object));
+
+  private tell(old: T | undefined, object: T | undefined): void {
+    for (const handler of this.handlers) {
+      if (this.isOwn(object)) {
+        if (this.isOwn(old)) handler.update?.(object, old);
+        else handler.add?.(object);
+      } else if (this.isOwn(old)) handler.delete?.(old);
+    }
+  }
+
+  appear(node: string): void {
+    for (const object of this.all.byIndex(BY_NODE, node)) for (const handler of this.handlers) handler.add?.(object);
+  }
+  disappear(node: string): void {
+    for (const object of this.all.byIndex(BY_NODE, node)) for (const handler of this.handlers) handler.delete?.(object);
+  }
+
+  get(namespace: string, name: string): T | undefined {
+    const found = this.all.get(namespace, name);
+    return this.isOwn(found) ? found : undefined;
+  }
+  list(namespace?: string): readonly T[] {
+    return this.all.list(namespace).filter(this.isOwn);
+  }
+  addIndex(name: string, keys: (object: T) => readonly string[]): void {
+    this.all.addIndex(name, keys);
+  }
+  byIndex(name: string, key: string): readonly T[] {
+    return this.all.byIndex(name, key).filter(this.isOwn);
+  }
+  handle(handler: InformerHandler<T>): () => void {
+    this.handlers.add(handler);
+    if (handler.add) for (const object of this.list()) handler.add(object);
+    return () => this.handlers.delete(handler);
+  }
+}
+
+const isSame = (a: ResourceRef, b: ResourceRef): boolean => a.group === b.group && a.resource === b.resource;
+
+/** `all`: informers of the whole cluster. */
+export function createOwnNodes(all: Informers): OwnNodes {
+  const own = new Set<string>();
+  const nodes = new OwnObjects<Node>(all.informer(NODES), ({ metadata }) => metadata.name ?? "", own);
+  const pods = new OwnObjects<Pod>(all.informer(PODS), ({ spec }) => spec?.nodeName ?? "", own);
+  const partOf = (ref: ResourceRef): unknown => (isSame(ref, NODES) ? nodes : isSame(ref, PODS) ? pods : all.informer(ref));
+  return {
+    informers: { informer: (ref) => partOf(ref) as never, stop: () => all.stop() },
+    has: (node) => own.has(node),
+    add(node) {
+      if (own.has(node)) return;
+      own.add(node);
+      nodes.appear(node);
+      pods.appear(node);
+    },
+    delete(node) {
+      if (!own.has(node)) return;
+      // first, so that what hears of the end finds neither the node nor its pods
+      own.delete(node);
+      pods.disappear(node);
+      nodes.disappear(node);
+    },
+  };
+}

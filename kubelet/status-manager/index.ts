@@ -1,0 +1,62 @@
+/** Writes the status of pods. Source: pkg/kubelet/status/status_manager.go. */
+import type { ResourceClient } from "../../client/client.js";
+import type { Pod } from "../../client/api.js";
+import type { ResourceClaim } from "../../client/helpers/resource-claims.js";
+import { timestamp } from "../../client/helpers/time.js";
+import type { PodStatus } from "../../api/kinds/schema/api/core.v1.js";
+import { withClaimedDevices } from "../devices/claimed.js";
+import type { PodRejection } from "../allocation/admission.js";
+import type { Resizing } from "../allocation/resizing.js";
+import type { PodRuntime } from "../runtime-manager/runtime.js";
+import { podStatus, refusedStatus } from "./status.js";
+import type { TerminationCounts } from "./terminations.js";
+
+interface StatusManagerOptions {
+  /** A client with the identity of a node's kubelet. */
+  client(node: string): Pick<ResourceClient<Pod>, "modify">;
+  hostIP(node: string): string;
+  now(): number;
+  readonly resizing: Pick<Resizing, "shown" | "complete">;
+  /** A claim on devices in a namespace. */
+  deviceClaim(namespace: string, name: string): ResourceClaim | undefined;
+  readonly terminations?: Pick<TerminationCounts, "note"> | undefined;
+}
+
+export interface StatusManager {
+  /** Writes the pod's status if it has changed since the last write. */
+  sync(pod: Pod, runtime: PodRuntime): Promise<void>;
+  /** Writes that the node has rejected the pod. */
+  reject(pod: Pod, runtime: PodRuntime, refusal: PodRejection): Promise<void>;
+}
+
+export function createStatusManager({ client, hostIP, now, resizing, deviceClaim, terminations }: StatusManagerOptions): StatusManager {
+  /** `make` runs again where another client has changed the pod meanwhile. */
+  const write = async (pod: Pod, { uid, node }: PodRuntime, make: (current: Pod) => PodStatus): Promise<void> => {
+    const { namespace = "", name = "" } = pod.metadata;
+    // another pod can have the same name by now
+    const change = (current: Pod): Pod | undefined => (current.metadata.uid === uid ? { ...current, status: make(current) } : undefined);
+    await client(node).modify(namespace, name, change, { subresource: "status" });
+  };
+  return {
+    async sync(pod, runtime) {
+      if (!runtime.dirty) return;
+      // reset before the write, so that later changes cause another one
+      runtime.dirty = false;
+      let written: readonly [before: PodStatus | undefined, after: PodStatus] | undefined;
+      try {
+        await write(pod, runtime, (current) => {
+          const status = podStatus(resizing.shown(current, runtime), runtime, hostIP(runtime.node), timestamp(now()));
+          const claimOf = (name: string) => deviceClaim(runtime.namespace, name);
+          const after = withClaimedDevices(resizing.complete(status, current, runtime), current, claimOf);
+          written = [current.status, after];
+          return after;
+        });
+        if (written) terminations?.note(runtime.node, ...written);
+      } catch (error) {
+        runtime.dirty = true;
+        throw error;
+      }
+    },
+    reject: (pod, runtime, refusal) => write(pod, runtime, (current) => refusedStatus(current, refusal, timestamp(now()))),
+  };
+}

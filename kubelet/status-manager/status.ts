@@ -1,0 +1,182 @@
+import type { Pod } from "../../client/api.js";
+import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
+import type { ContainerStateTerminated, ContainerStatus, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
+import type { PodRejection } from "../allocation/admission.js";
+import { RESTARTING_ALL, shouldRestartContainer } from "../runtime-manager/restart-policy.js";
+import { type ContainerRuntime, type ContainerExit, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
+import { userOf } from "../user.js";
+import { KUBELET_CONDITIONS, NO_TIME, podConditions } from "./conditions.js";
+
+/** The phase that follows from the states of the containers. Source: kubelet_pods.go getPhase. */
+export function podPhase(pod: Pod, runtime: PodRuntime): string {
+  if (runtime.failure) return "Failed";
+  const policy: string = pod.spec?.restartPolicy ?? "Always";
+  const terminal = runtime.terminated;
+  const started = runtime.containers.some((c) => c.role === "main" && c.state.kind !== "waiting");
+  let pendingInit = 0;
+  let pendingSidecars = 0;
+  let waiting = 0;
+  let running = 0;
+  let stopped = 0;
+  let stoppedForGood = 0;
+  let succeeded = 0;
+  const isForGood = (c: ContainerRuntime, { exitCode, reason }: ContainerExit): boolean =>
+    reason !== RESTARTING_ALL && !c.again && !shouldRestartContainer(c, policy, exitCode);
+  for (const c of runtime.containers) {
+    const ended = c.state.kind === "terminated" ? c.state : c.state.kind === "waiting" ? c.last : undefined;
+    if (c.role === "init") {
+      if (!ended) pendingInit++;
+      else if (ended.exitCode !== 0 && isForGood(c, ended)) return "Failed";
+    } else if (c.role === "sidecar") {
+      if (c.state.kind === "running") {
+        running++;
+        if (!c.started) pendingSidecars++;
+      } else if (c.state.kind === "waiting" && !c.last) {
+        pendingSidecars++;
+        waiting++;
+      }
+    } else if (c.state.kind === "running") running++;
+    else if (ended) {
+      stopped++;
+      if (isForGood(c, ended)) stoppedForGood++;
+      if (c.state.kind === "terminated" && ended.exitCode === 0) succeeded++;
+    } else waiting++;
+  }
+  // status_manager.go TerminatePod: a pod that stops before all its containers have run is Failed.
+  if (terminal && (pendingInit > 0 || waiting > 0)) return "Failed";
+  if (pendingInit > 0 || (pendingSidecars > 0 && !started) || waiting > 0) return "Pending";
+  if (running > 0) return "Running";
+  if (stopped === 0) return "Pending";
+  if (terminal) return stopped === succeeded ? "Succeeded" : "Failed";
+  if (stopped !== stoppedForGood) return "Running";
+  return stopped === succeeded ? "Succeeded" : "Failed";
+}
+
+function volumeMounts(c: ContainerRuntime): Pick<ContainerStatus, "volumeMounts"> {
+  const mounts = c.spec.volumeMounts ?? [];
+  if (mounts.length === 0) return {};
+  return {
+    volumeMounts: mounts.map((m) => ({
+      name: m.name,
+      mountPath: m.mountPath,
+      ...(m.readOnly
+        ? { readOnly: true, recursiveReadOnly: m.recursiveReadOnly === "Enabled" || m.recursiveReadOnly === "IfPossible" ? "Enabled" : "Disabled" }
+        : {}),
+    })),
+  };
+}
+
+/** The status has the kubelet's error for a container that could not start and is started again. Source: kubelet_pods.go convertToAPIContainerStatuses. */
+function withStartError(c: ContainerRuntime): ContainerRuntime {
+  if (c.state.kind !== "terminated" || c.state.reason !== START_ERROR || c.retryAt === undefined) return c;
+  const { kind: _, ...last } = c.state;
+  return { ...c, last, state: { kind: "waiting", reason: "RunContainerError", message: last.message } };
+}
+
+function containerStatus(pod: Pod, known: ContainerRuntime): ContainerStatus {
+  const c = withStartError(known);
+  const exists = c.id !== undefined;
+  const state =
+    c.state.kind === "running"
+      ? { running: { startedAt: c.state.startedAt } }
+      : c.state.kind === "terminated"
+        ? { terminated: exitOf(c.state) }
+        : { waiting: { ...(c.state.reason ? { reason: c.state.reason } : {}), ...(c.state.message ? { message: c.state.message } : {}) } };
+  const user = exists ? userOf(pod, c.spec, c.course?.user) : undefined;
+  return {
+    name: c.spec.name,
+    state,
+    lastState: c.last ? { terminated: exitOf(c.last) } : {},
+    ready: c.ready,
+    restartCount: c.restarts,
+    // Before the container exists, the status has the image name of the spec, then the runtime's name.
+    image: c.image?.full ?? c.spec.image ?? "",
+    imageID: c.image?.id ?? "",
+    ...(exists ? { containerID: c.id } : {}),
+    // prober_manager.go UpdatePodStatus: ephemeral containers have no probes, and so no `started`
+    ...(c.role === "ephemeral" ? {} : { started: c.started }),
+    ...(exists && c.spec.resources?.requests ? { allocatedResources: c.spec.resources.requests } : {}),
+    ...(exists ? { resources: c.spec.resources ?? {} } : {}),
+    ...volumeMounts(c),
+    ...(user ? { user } : {}),
+  };
+}
+
+const exitOf = (e: ContainerExit): ContainerStateTerminated => ({
+  exitCode: e.exitCode,
+  ...(e.reason ? { reason: e.reason } : {}),
+  ...(e.message ? { message: e.message } : {}),
+  startedAt: e.startedAt ?? NO_TIME,
+  finishedAt: e.finishedAt ?? NO_TIME,
+  ...(e.containerID ? { containerID: e.containerID } : {}),
+});
+
+const byName = (a: ContainerRuntime, b: ContainerRuntime): number => (a.spec.name < b.spec.name ? -1 : a.spec.name > b.spec.name ? 1 : 0);
+
+/** Fields of a pod's status that other clients write, and that the kubelet keeps. Source: status_manager.go mergePodStatus. */
+const OF_OTHERS = ["resourceClaimStatuses", "extendedResourceClaimStatus", "nodeAllocatableResourceClaimStatuses"] as const;
+const ofOthers = (status: PodStatus): Partial<PodStatus> =>
+  Object.fromEntries(OF_OTHERS.flatMap((name) => (status[name] === undefined ? [] : [[name, status[name]]])));
+
+/** The kubelet reports a container as waiting until its postStart hook is done. Source: kuberuntime_container.go startContainer. */
+function asSeen(runtime: PodRuntime): PodRuntime {
+  if (!runtime.containers.some((c) => c.postStart === "open")) return runtime;
+  const state = { kind: "waiting", reason: runtime.containers[0].role === "main" ? "ContainerCreating" : "PodInitializing" } as const;
+  return { ...runtime, containers: runtime.containers.map((c) => (c.postStart === "open" ? { ...c, state } : c)) };
+}
+
+/**
+ * The status that a kubelet reports. `pod` is the object in the API, whose other conditions, terminal phase and transition times stay. `hostIP` is the node's
+ * address. Source: kubelet_pods.go generateAPIPodStatus.
+ */
+export function podStatus(pod: Pod, known: PodRuntime, hostIP: string, now: string): PodStatus {
+  const runtime = asSeen(known);
+  const old = pod.status ?? {};
+  let phase = podPhase(pod, runtime);
+  // A pod never leaves a terminal phase, whichever client has set it.
+  if (old.phase === "Succeeded" || old.phase === "Failed") phase = old.phase;
+  const inits = runtime.containers.filter((c) => c.role !== "main");
+  const mains = runtime.containers.filter((c) => c.role === "main").sort(byName);
+  const ip = runtime.ip ?? (pod.spec?.hostNetwork ? hostIP : undefined);
+  const said = (what: "message" | "reason"): object => {
+    const text = runtime.failure?.[what] ?? (old.phase === phase && old[what]);
+    return text ? { [what]: text } : {};
+  };
+  const status: PodStatus = {
+    ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
+    phase,
+    conditions: podConditions(pod, runtime, phase, now),
+    ...said("message"),
+    ...said("reason"),
+    hostIP,
+    hostIPs: [{ ip: hostIP }],
+    ...(ip ? { podIP: ip, podIPs: [{ ip }] } : {}),
+    ...(runtime.startTime ? { startTime: runtime.startTime } : {}),
+    ...(inits.length > 0 ? { initContainerStatuses: inits.map((c) => containerStatus(pod, c)) } : {}),
+    containerStatuses: mains.map((c) => containerStatus(pod, c)),
+    ...(runtime.ephemeral.length > 0 ? { ephemeralContainerStatuses: [...runtime.ephemeral].sort(byName).map((c) => containerStatus(pod, c)) } : {}),
+    qosClass: old.qosClass ?? "BestEffort",
+    ...ofOthers(old),
+  };
+  // InPlacePodLevelResourcesVerticalScaling (on in 1.36): every pod reports its pod-level resources.
+  const [requests, limits] = [podRequirements(pod, "requests"), podRequirements(pod, "limits")];
+  if (Object.keys(requests).length > 0) status.allocatedResources = requests;
+  status.resources = { ...(Object.keys(limits).length > 0 ? { limits } : {}), ...(Object.keys(requests).length > 0 ? { requests } : {}) };
+  return status;
+}
+
+/** The status of a pod that its node has rejected. Sources: kubelet.go rejectPod, status_manager.go updateStatusInternal, mergePodStatus. */
+export function refusedStatus(pod: Pod, { reason, message }: PodRejection, now: string): PodStatus {
+  const { conditions = [], qosClass, startTime = now, ...old } = pod.status ?? {};
+  const others = conditions.filter((c) => !(KUBELET_CONDITIONS as readonly string[]).includes(c.type));
+  return {
+    ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
+    phase: "Failed",
+    ...(others.length > 0 ? { conditions: others } : {}),
+    message: `Pod was rejected: ${message}`,
+    reason,
+    startTime,
+    ...(qosClass ? { qosClass } : {}),
+    ...ofOthers(old),
+  };
+}

@@ -1,0 +1,39 @@
+/** Counts the containers that have ended on each node, for the kubelet's metrics. Source: status_manager.go checkAndRecordTerminations. */
+import type { MetricFamily } from "../../api/kinds/prometheus.js";
+import type { ContainerStatus, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
+
+const LISTS = {
+  containerStatuses: "container",
+  ephemeralContainerStatuses: "ephemeral_container",
+  initContainerStatuses: "init_container",
+} as const;
+
+interface TerminationCount {
+  readonly labels: Readonly<Record<string, string>>;
+  value: number;
+}
+
+export class TerminationCounts {
+  private readonly nodes = new Map<string, Map<string, TerminationCount>>();
+
+  /** Counts the containers that end between two statuses of a pod. */
+  note(node: string, before: PodStatus | undefined, after: PodStatus): void {
+    for (const [list, type] of Object.entries(LISTS)) {
+      const of = (status: PodStatus | undefined): readonly ContainerStatus[] => status?.[list as keyof typeof LISTS] ?? [];
+      for (const { name, state } of of(after)) {
+        const { exitCode, reason = "" } = state?.terminated ?? {};
+        if (exitCode === undefined || of(before).some((old) => old.name === name && old.state?.terminated)) continue;
+        const counts = this.nodes.get(node) ?? new Map<string, TerminationCount>();
+        this.nodes.set(node, counts);
+        const key = `${type} ${exitCode} ${reason}`;
+        const count = counts.get(key) ?? { labels: { container_type: type, exit_code: `${exitCode}`, reason }, value: 0 };
+        count.value++;
+        counts.set(key, count);
+      }
+    }
+  }
+
+  of(node: string): MetricFamily["samples"] {
+    return [...(this.nodes.get(node)?.values() ?? [])];
+  }
+}

@@ -1,0 +1,136 @@
+/**
+ * Reports the volumes that a node uses, and waits until the controller has attached them. Sources: pkg/kubelet/volumemanager (GetVolumesInUse),
+ * pkg/volume/util/operationexecutor GenerateVerifyControllerAttachedVolumeFunc.
+ */
+
+import type { Client } from "../../client/client.js";
+import type { Node, Pod } from "../../client/api.js";
+import { CLAIMS, CSI_DRIVERS, type CSIDriver, NODES, type PersistentVolume, type PersistentVolumeClaim, PODS, VOLUMES } from "../../client/api.js";
+import { getAttachableVolume, isControllerAttached } from "../../client/helpers/attachable-volumes.js";
+import { isNotFound } from "../../client/errors.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
+import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { isBack, isStopped } from "../node/status.js";
+
+interface AttachmentsOptions {
+  client(node: string): Client;
+  /** The names of the claims that a pod mounts. */
+  claimsOf(pod: Pod): readonly string[];
+  /** Whether the node has unmounted the pod's volumes, or will never mount them. */
+  isUnmounted(pod: Pod): boolean;
+  /** Called for a waiting pod (`namespace/name`) when its volumes are attached. */
+  wake(key: string): void;
+}
+
+interface Attachments extends RunningController {
+  /** The pod's PersistentVolumes that are not attached to its node yet. `wake` is called when they are. */
+  missing(pod: Pod): string[];
+  /** The pod has mounted or unmounted its volumes. */
+  changed(pod: Pod): void;
+}
+
+const BY_NODE = "kubelet/mounts";
+const namesIn = (list: readonly { readonly name: string }[] | undefined): string => (list ?? []).map((v) => v.name).join();
+
+/** Reports the volumes in use on all nodes. */
+export function runAttachments(ctx: ControllerContext, options: AttachmentsOptions): Attachments {
+  const pods = ctx.informers.informer<Pod>(PODS);
+  const nodes = ctx.informers.informer<Node>(NODES);
+  const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
+  const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
+  const drivers = ctx.informers.informer<CSIDriver>(CSI_DRIVERS);
+  /** Waiting pods by node and volume. */
+  const waiting = new Map<string, Map<string, Set<string>>>();
+  pods.addIndex(BY_NODE, (pod) => (pod.spec?.nodeName && options.claimsOf(pod).length > 0 ? [pod.spec.nodeName] : []));
+
+  /** The unique names of the pod's attachable volumes, by PersistentVolume. Claims that are not bound are left out. */
+  const attachables = (pod: Pod): Map<string, string> => {
+    const found = new Map<string, string>();
+    for (const name of options.claimsOf(pod)) {
+      const claim = claims.get(pod.metadata.namespace ?? "", name);
+      const volume = claim?.status?.phase === "Bound" && claim.spec?.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
+      const attachable = volume && getAttachableVolume(volume, (driver) => drivers.get("", driver));
+      if (attachable) found.set(volume.metadata.name ?? "", attachable.uniqueName);
+    }
+    return found;
+  };
+
+  const inUse = (node: string): string[] => [
+    ...new Set(pods.byIndex(BY_NODE, node).flatMap((pod) => (options.isUnmounted(pod) ? [] : [...attachables(pod).values()]))),
+  ];
+
+  const queue = createWorkQueue(ctx, {
+    name: "kubelet attachments",
+    workers: 64,
+    reconcile: async (name) => {
+      const node = nodes.get("", name);
+      if (!node || isStopped(node) || !isControllerAttached(node)) return;
+      const reported = node.status?.volumesInUse ?? [];
+      const used = inUse(name);
+      // Volumes keep the order in which they came into use.
+      const next = [...reported.filter((v) => used.includes(v)), ...used.filter((v) => !reported.includes(v))];
+      if (next.join() === reported.join()) return;
+      try {
+        await options
+          .client(name)
+          .resource<Node>(NODES)
+          .modify(
+            "",
+            name,
+            (current) => {
+              const { volumesInUse: _, ...status } = current.status ?? {};
+              return { ...current, status: next.length ? { ...status, volumesInUse: next } : status };
+            },
+            { subresource: "status" },
+          );
+      } catch (error) {
+        if (!isNotFound(error)) throw error;
+      }
+    },
+  });
+
+  const stop = nodes.handle({
+    canWait: true,
+    add: (node) => queue.add(node.metadata.name ?? ""),
+    update(node, old) {
+      const name = node.metadata.name ?? "";
+      if (isBack(node, old) || isControllerAttached(node) !== isControllerAttached(old)) queue.add(name);
+      const waits = waiting.get(name);
+      if (!waits || namesIn(node.status?.volumesAttached) === namesIn(old.status?.volumesAttached)) return;
+      for (const { name: volume } of node.status?.volumesAttached ?? []) {
+        for (const key of waits.get(volume) ?? []) options.wake(key);
+        waits.delete(volume);
+      }
+      if (waits.size === 0) waiting.delete(name);
+    },
+    delete: (node) => void waiting.delete(node.metadata.name ?? ""),
+  });
+
+  return {
+    missing(pod) {
+      const name = pod.spec?.nodeName ?? "";
+      const node = nodes.get("", name);
+      if (options.claimsOf(pod).length === 0 || !isControllerAttached(node)) return [];
+      const attached = new Set((node?.status?.volumesAttached ?? []).map((v) => v.name));
+      const wanted = [...attachables(pod)];
+      // also if the controller was faster than the kubelet, and has attached them already
+      if (wanted.some(([, uniqueName]) => !node?.status?.volumesInUse?.includes(uniqueName))) queue.add(name);
+      const missing = wanted.filter(([, uniqueName]) => !attached.has(uniqueName));
+      if (missing.length === 0) return [];
+      const waits = waiting.get(name) ?? new Map<string, Set<string>>();
+      waiting.set(name, waits);
+      for (const [, uniqueName] of missing) {
+        const keys = waits.get(uniqueName) ?? new Set<string>();
+        waits.set(uniqueName, keys.add(`${pod.metadata.namespace}/${pod.metadata.name}`));
+      }
+      return missing.map(([volume]) => volume);
+    },
+    changed(pod) {
+      if (pod.spec?.nodeName && options.claimsOf(pod).length > 0) queue.add(pod.spec.nodeName);
+    },
+    stop() {
+      stop();
+      queue.stop();
+    },
+  };
+}

@@ -1,0 +1,77 @@
+/**
+ * The files on a simulated node's disk, for hostPath volumes. Any path that a Linux system with containerd may have passes every type check. Elsewhere only
+ * what pods have created exists.
+ */
+import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
+
+type HostPathKind = "directory" | "file";
+type HostPath = NonNullable<Volume["hostPath"]>;
+
+const SYSTEM = ["/bin", "/boot", "/dev", "/etc", "/home", "/lib", "/lib64", "/opt/cni", "/proc", "/run", "/sbin", "/sys", "/usr", "/var"];
+/** Paths of other container runtimes, which do not exist. */
+const ABSENT = ["/run/docker.sock", "/var/run/docker.sock", "/var/lib/docker", "/run/crio", "/var/run/crio"];
+const ROOTS = new Set(["/", "/media", "/mnt", "/opt", "/root", "/srv", "/tmp"]);
+
+const WORDS: Readonly<Record<string, string>> = {
+  Directory: "a directory",
+  DirectoryOrCreate: "a directory",
+  File: "a file",
+  FileOrCreate: "a file",
+  Socket: "a socket file",
+  CharDevice: "a character device",
+  BlockDevice: "a block device",
+};
+
+const clean = (path: string): string => path.replace(/\/+/g, "/").replace(/(?<=.)\/$/, "");
+const parentOf = (path: string): string => path.slice(0, path.lastIndexOf("/")) || "/";
+const isBelow = (path: string, trees: readonly string[]): boolean => trees.some((tree) => path === tree || path.startsWith(`${tree}/`));
+const isSystem = (path: string): boolean => isBelow(path, SYSTEM) && !isBelow(path, ABSENT);
+
+export class NodeDisk {
+  /** Paths that exist, but not on the machine's disk. */
+  private readonly made = new Map<string, HostPathKind>();
+
+  constructor(
+    /** Finds what is at a path on the machine's disk. */
+    private readonly look: (path: string) => HostPathKind | "link" | undefined = () => undefined,
+    /** Creates a path there, so that it outlives this kubelet even if no program ever mounts it. */
+    private readonly create: (path: string, kind: HostPathKind) => void = () => {},
+  ) {}
+
+  /** Creates what the hostPath's type asks for, or returns why the path does not fit. Source: pkg/volume/hostpath checkTypeInternal. */
+  setUp({ path, type = "" }: HostPath): string | undefined {
+    const at = clean(path);
+    const word = WORDS[type];
+    if (word === undefined) return undefined;
+    if (type.endsWith("OrCreate") && this.kindOf(at) === undefined) {
+      if (type === "DirectoryOrCreate") this.make(at, "directory");
+      else if (this.kindOf(parentOf(at)) === undefined) return `open ${path}: no such file or directory`;
+      else this.make(at, "file");
+    }
+    const kind = this.kindOf(at);
+    // a simulated file can stand for a socket or a device of the system
+    const isStandIn = kind === "file" && type !== "Directory" && type !== "DirectoryOrCreate" && isSystem(at);
+    const isRight = kind === "any" || isStandIn || (kind !== undefined && word === `a ${kind}`);
+    return isRight ? undefined : `hostPath type check failed: ${path} is not ${word}`;
+  }
+
+  /** The container runtime creates a missing path as a directory when a container starts. */
+  use({ path }: HostPath): void {
+    if (this.kindOf(clean(path)) === undefined) this.make(clean(path), "directory");
+  }
+
+  private kindOf(path: string): HostPathKind | "any" | undefined {
+    const real = this.look(path);
+    // the target of the link is not checked
+    if (real === "link") return "any";
+    const made = real ?? this.made.get(path);
+    if (made) return made;
+    if (ROOTS.has(path)) return "directory";
+    return isSystem(path) ? "any" : undefined;
+  }
+
+  private make(path: string, kind: HostPathKind): void {
+    this.create(path, kind);
+    for (let at = path; this.kindOf(at) === undefined; at = parentOf(at)) this.made.set(at, at === path ? kind : "directory");
+  }
+}

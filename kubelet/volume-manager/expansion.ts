@@ -1,0 +1,123 @@
+/**
+ * Grows the file system of a volume on its node, once the driver has made the volume larger. Sources: pkg/volume/util/operationexecutor/node_expander.go,
+ * operation_generator.go.
+ */
+
+import type { Client } from "../../client/client.js";
+import { CLAIMS, keyOf, type PersistentVolume, type PersistentVolumeClaim, type Pod, VOLUMES } from "../../client/api.js";
+import { markNodeResizeInProgress, markResizeFinished, resizeState } from "../../client/helpers/claim-resize.js";
+import { isNotFound } from "../../client/errors.js";
+import { createWorkQueue } from "../../client/workqueue/work-queue.js";
+import type { ControllerContext, ReconcileResult, EventRecorder } from "../../client/component/types.js";
+import { compareQuantity } from "../../api/machinery/quantity.js";
+import { atPace, type Pace } from "../pace.js";
+import { claimOf } from "./volumes.js";
+
+const MIGRATED_TO = "pv.kubernetes.io/migrated-to";
+/** How long a file system takes to grow. */
+const GROWS = { brisk: 300, real: 1500 };
+
+/**
+ * The size to which a node must grow the claim's file system; undefined where it need not. Only CSI volumes grow on the node. Old resizers set no resize
+ * status; the size of the PersistentVolume then counts.
+ */
+export function nodeExpansion(claim: PersistentVolumeClaim, volume: PersistentVolume): string | undefined {
+  if (claim.status?.phase !== "Bound" || volume.spec.claimRef?.uid !== claim.metadata.uid) return undefined;
+  if (!volume.spec.csi && !volume.metadata.annotations?.[MIGRATED_TO]) return undefined;
+  const [has, holds] = [claim.status.capacity?.storage, volume.spec.capacity?.storage];
+  if (has === undefined || holds === undefined || compareQuantity(has, holds) >= 0) return undefined;
+  const state = resizeState(claim);
+  const allocated = claim.status.allocatedResources?.storage;
+  if (!state && allocated === undefined) return holds;
+  return state === "NodeResizePending" || state === "NodeResizeInProgress" ? (allocated ?? holds) : undefined;
+}
+
+/** Whether the pod mounts the claim as writable. Volumes that are mounted read-only do not grow. */
+const writes = (pod: Pod, name: string): boolean => pod.spec.volumes?.some((v) => claimOf(pod, v) === name && !v.persistentVolumeClaim?.readOnly) === true;
+
+interface ExpansionOptions {
+  readonly pace: Pace;
+  /** Pods that have mounted the claim, or wait only for its growth. */
+  users(namespace: string, name: string): readonly Pod[];
+  client(node: string): Client;
+  recorder(node: string): EventRecorder;
+}
+
+interface NodeExpansion {
+  /** Whether the pod must wait until the claim has grown. The call starts the growth. */
+  holds(pod: Pod, name: string): boolean;
+  stop(): void;
+}
+
+/** Grows file systems on all nodes. */
+export function runExpansion(ctx: ControllerContext, options: ExpansionOptions): NodeExpansion {
+  const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
+  const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
+  /** When a node has begun to grow a claim. */
+  const begun = new Map<string, number>();
+
+  const sizeFor = (claim: PersistentVolumeClaim | undefined): string | undefined => {
+    const volume = claim?.spec?.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
+    return claim && volume && nodeExpansion(claim, volume);
+  };
+
+  const grow = async (key: string): Promise<ReconcileResult> => {
+    const [namespace, name] = key.split("/");
+    const claim = claims.get(namespace, name);
+    const size = sizeFor(claim);
+    const pod = claim && size && options.users(namespace, name).find((p) => writes(p, name));
+    if (!claim || !size || !pod) {
+      begun.delete(key);
+      return undefined;
+    }
+    const node = pod.spec.nodeName as string;
+    const write = (change: (now: PersistentVolumeClaim) => PersistentVolumeClaim): Promise<PersistentVolumeClaim> =>
+      options
+        .client(node)
+        .resource<PersistentVolumeClaim>(CLAIMS)
+        .modify(namespace, name, (now) => (now.metadata.uid === claim.metadata.uid ? change(now) : undefined), { subresource: "status" });
+    const since = begun.get(key);
+    if (since === undefined) {
+      begun.set(key, ctx.clock.now());
+      if (resizeState(claim) === "NodeResizePending") await write(markNodeResizeInProgress);
+    }
+    const left = (since ?? ctx.clock.now()) + atPace(GROWS, options.pace) - ctx.clock.now();
+    if (left > 0) return { requeueAfterMs: left };
+    const text = `MountVolume.NodeExpandVolume succeeded for volume "${claim.spec.volumeName}" ${node}`;
+    const events = options.recorder(node);
+    events.event({ apiVersion: "v1", kind: "Pod", ...pod }, "Normal", "FileSystemResizeSuccessful", text);
+    events.event({ apiVersion: "v1", kind: "PersistentVolumeClaim", ...claim }, "Normal", "FileSystemResizeSuccessful", text);
+    await write((now) => markResizeFinished(now, size));
+    begun.delete(key);
+    return undefined;
+  };
+
+  const queue = createWorkQueue(ctx, {
+    name: "kubelet volumes",
+    workers: 64,
+    reconcile: async (key) => {
+      try {
+        return await grow(key);
+      } catch (error) {
+        if (isNotFound(error)) return undefined;
+        throw error;
+      }
+    },
+  });
+  const look = (claim: PersistentVolumeClaim): void => {
+    if (sizeFor(claim)) queue.add(keyOf(claim));
+  };
+  const stop = claims.handle({ canWait: true, add: look, update: look, delete: (claim) => void begun.delete(keyOf(claim)) });
+  return {
+    holds(pod, name) {
+      const { namespace = "" } = pod.metadata;
+      if (!sizeFor(claims.get(namespace, name)) || !writes(pod, name)) return false;
+      queue.add(`${namespace}/${name}`);
+      return true;
+    },
+    stop() {
+      stop();
+      queue.stop();
+    },
+  };
+}

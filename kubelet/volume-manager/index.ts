@@ -1,0 +1,155 @@
+/** Tells which volumes of a pod are ready, and why others are not. Source: pkg/kubelet/volumemanager/volume_manager.go. */
+import type { Client } from "../../client/client.js";
+import {
+  CLAIMS,
+  CSI_DRIVERS,
+  type CSIDriver,
+  NODES,
+  type Node,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PODS,
+  type Pod,
+  VOLUMES,
+} from "../../client/api.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import type { ControllerContext, EventRecorder, RunningController } from "../../client/component/types.js";
+import { type Lookup, findVolumeFailures } from "../config.js";
+import { notMounted, type PodEvent } from "../events.js";
+import type { Pace } from "../pace.js";
+import { PerNode } from "../per-node.js";
+import type { PodRuntime } from "../runtime-manager/runtime.js";
+import { runAttachments } from "./attachments.js";
+import { NodeDisk } from "./disk.js";
+import { runExpansion } from "./expansion.js";
+import { type SetUpFailure, setUp, findSetUpFailures } from "./setup.js";
+import { claimOf, claimsOf, findUnmountableVolumes, usedVolumes, type VolumeFailure } from "./volumes.js";
+
+interface VolumeManagerOptions {
+  readonly pace: Pace;
+  /** A client with the identity of a node's kubelet. */
+  client(node: string): Client;
+  recorder(node: string): EventRecorder;
+  /** ConfigMaps and Secrets of a namespace. */
+  lookup(namespace: string): Lookup;
+  /** Finds what containers have created at a path of a node's disk. */
+  onDisk(node: string, path: string): "directory" | "file" | "link" | undefined;
+  /** Creates a path on a node's disk, if that is possible. */
+  createOnDisk?(node: string, path: string, kind: "directory" | "file"): void;
+  /** The runtime of a pod, which is created on the first call. */
+  runtimeOf(pod: Pod): Pick<PodRuntime, "mounted" | "terminated">;
+  /** The runtime of a pod, if there is one. */
+  find(uid: string): Pick<PodRuntime, "mounted" | "terminated"> | undefined;
+  /** Whether the files of volumes that come from elsewhere are there. If not, the pod is woken later. */
+  isPrepared(pod: Pod): boolean;
+  /** Called for a waiting pod (`namespace/name`) when it can go on. */
+  wake(key: string): void;
+}
+
+/** Why a pod does not have its volumes yet. */
+interface LackOfVolumes {
+  /** Claims that are not bound. */
+  readonly unbound: readonly string[];
+  /** PersistentVolumes that are not attached to the pod's node. */
+  readonly unattached: readonly string[];
+  /** Volumes whose ConfigMaps or Secrets do not exist. */
+  readonly faults: readonly VolumeFailure[];
+}
+
+export interface VolumeManager extends RunningController {
+  /** Whether all claims of the pod are bound, attached and large enough, and fit their use. */
+  areReady(pod: Pod): boolean;
+  /** Volumes that the node cannot begin to mount. */
+  unprocessed(pod: Pod): readonly VolumeFailure[];
+  /** Volumes that are not attached to the node yet. */
+  unattached(pod: Pod): readonly string[];
+  /** Volumes that cannot be set up. */
+  faults(pod: Pod): readonly SetUpFailure[];
+  setUp(pod: Pod): PodEvent[];
+  lackOf(pod: Pod): LackOfVolumes;
+  /** The pod has mounted or unmounted its volumes. */
+  changed(pod: Pod): void;
+  forgetNode(name: string): void;
+}
+
+const BY_CLAIM = "kubelet/claim";
+
+export function createVolumeManager(ctx: ControllerContext, options: VolumeManagerOptions): VolumeManager {
+  const { client, recorder, pace, find, runtimeOf, wake } = options;
+  const pods = ctx.informers.informer<Pod>(PODS);
+  const nodes = ctx.informers.informer<Node>(NODES);
+  const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
+  const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
+  const drivers = ctx.informers.informer<CSIDriver>(CSI_DRIVERS);
+  const disks = new PerNode(
+    (node) =>
+      new NodeDisk(
+        (path) => options.onDisk(node, path),
+        (path, kind) => options.createOnDisk?.(node, path, kind),
+      ),
+  );
+  pods.addIndex(BY_CLAIM, (pod) => (pod.spec?.nodeName ? claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`) : []));
+
+  const storageOf = ({ metadata: { namespace = "" }, spec: { nodeName = "" } }: Pod) => ({
+    claim: (name: string) => claims.get(namespace, name),
+    volume: (name: string) => volumes.get("", name),
+    disk: disks.of(nodeName),
+  });
+  const findConfigFailures = (pod: Pod): VolumeFailure[] => findVolumeFailures(pod, options.lookup(pod.metadata.namespace ?? ""));
+  const unprocessedOf = (pod: Pod): VolumeFailure[] => findUnmountableVolumes(pod, storageOf(pod));
+
+  const expansion = runExpansion(ctx, {
+    pace,
+    client,
+    recorder,
+    users: (namespace, name) =>
+      pods.byIndex(BY_CLAIM, `${namespace}/${name}`).filter((pod) => {
+        if (!nodes.get("", pod.spec.nodeName ?? "") || isPodTerminal(pod)) return false;
+        const runtime = runtimeOf(pod);
+        return !runtime.terminated && (runtime.mounted || unprocessedOf(pod).length === 0);
+      }),
+  });
+  const attachments = runAttachments(ctx, {
+    client,
+    claimsOf,
+    // A pod that another client has marked as finished may still have its volumes mounted.
+    isUnmounted: (pod) => find(pod.metadata.uid ?? "")?.terminated ?? (isPodTerminal(pod) || pod.metadata.deletionGracePeriodSeconds === 0),
+    wake,
+  });
+
+  return {
+    // A file system grows before any container uses it.
+    areReady: (pod) =>
+      unprocessedOf(pod).length === 0 &&
+      attachments.missing(pod).length === 0 &&
+      !claimsOf(pod).some((name) => expansion.holds(pod, name)) &&
+      options.isPrepared(pod),
+    unprocessed: unprocessedOf,
+    unattached(pod) {
+      const names = attachments.missing(pod);
+      if (names.length === 0) return [];
+      const behind = (claim = ""): string => claims.get(pod.metadata.namespace ?? "", claim)?.spec?.volumeName ?? "";
+      return usedVolumes(pod).flatMap((v) => (names.includes(behind(claimOf(pod, v))) ? [v.name] : []));
+    },
+    faults: (pod) => [
+      ...findConfigFailures(pod).map(({ volume, message }) => ({ volume, event: notMounted(volume, message) })),
+      ...findSetUpFailures(pod, {
+        ...storageOf(pod),
+        labels: nodes.get("", pod.spec.nodeName ?? "")?.metadata.labels ?? {},
+        driver: (name) => drivers.get("", name),
+      }),
+    ],
+    setUp: (pod) => setUp(pod, storageOf(pod)),
+    lackOf: (pod) => ({
+      unbound: claimsOf(pod).filter((name) => claims.get(pod.metadata.namespace ?? "", name)?.status?.phase !== "Bound"),
+      unattached: find(pod.metadata.uid ?? "")?.mounted ? [] : attachments.missing(pod),
+      faults: findConfigFailures(pod),
+    }),
+    changed: attachments.changed,
+    forgetNode: (name) => disks.forget(name),
+    stop() {
+      expansion.stop();
+      attachments.stop();
+    },
+  };
+}

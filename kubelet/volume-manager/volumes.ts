@@ -1,0 +1,133 @@
+/**
+ * Finds the volumes that a pod needs, and those that its node cannot begin to mount. Pure. Source: pkg/kubelet/volumemanager/populator
+ * desired_state_of_world_populator.go.
+ */
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
+import type * as core from "../../api/kinds/schema/api/core.v1.js";
+import type { PodEvent } from "../events.js";
+
+interface VolumeUses {
+  readonly mounts: ReadonlySet<string>;
+  readonly devices: ReadonlySet<string>;
+}
+
+/** The names of the volumes that containers mount, and of those that they use as devices. */
+function usesOf({ spec }: Pod): VolumeUses {
+  const [mounts, devices] = [new Set<string>(), new Set<string>()];
+  for (const list of [spec?.initContainers, spec?.containers, spec?.ephemeralContainers])
+    for (const c of list ?? []) {
+      for (const { name } of c.volumeMounts ?? []) mounts.add(name);
+      for (const { name } of c.volumeDevices ?? []) devices.add(name);
+    }
+  return { mounts, devices };
+}
+
+/** A cache by pod spec, as each pod is asked several times, and specs never change in place. */
+const known = new WeakMap<object, readonly core.Volume[]>();
+const NONE: readonly core.Volume[] = [];
+
+/** The ConfigMap that every namespace gets just after its creation. Pods do not wait for it. */
+export const ROOT_CA = "kube-root-ca.crt";
+const needs = ({ configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume): boolean =>
+  (configMap !== undefined && configMap.name !== ROOT_CA) || secret !== undefined || !!downwardAPI?.items?.some((file) => file.resourceFieldRef);
+
+const isFallible = (v: core.Volume): boolean =>
+  needs(v) || !!v.projected?.sources?.some(needs) || !!(v.persistentVolumeClaim ?? v.ephemeral ?? v.hostPath ?? v.csi);
+
+/** The volumes that a container uses. Others are ignored, even invalid ones. */
+export function usedVolumes(pod: Pod): core.Volume[] {
+  const { mounts, devices } = usesOf(pod);
+  return (pod.spec?.volumes ?? []).filter(({ name }) => mounts.has(name) || devices.has(name));
+}
+
+/** The volumes that need an object that may not exist. Most pods have none. */
+export function findFallibleVolumes(pod: Pod): readonly core.Volume[] {
+  const { spec } = pod;
+  if (!spec?.volumes?.some(isFallible)) return NONE;
+  let found = known.get(spec);
+  if (!found) {
+    found = usedVolumes(pod).filter(isFallible);
+    known.set(spec, found);
+  }
+  return found;
+}
+
+/** The claim of a volume. That of an ephemeral volume is named after the pod and the volume. */
+export const claimOf = (pod: Pick<Pod, "metadata">, { name, persistentVolumeClaim, ephemeral }: core.Volume): string | undefined =>
+  persistentVolumeClaim ? persistentVolumeClaim.claimName : ephemeral ? `${pod.metadata.name}-${name}` : undefined;
+
+/** The claims that the pod needs on its node. */
+export const claimsOf = (pod: Pod): string[] => findFallibleVolumes(pod).flatMap((v) => claimOf(pod, v) ?? []);
+
+export interface VolumeLookup {
+  claim(name: string): PersistentVolumeClaim | undefined;
+  volume(name: string): PersistentVolume | undefined;
+}
+
+export interface VolumeFailure {
+  /** The volume's name in the pod. */
+  readonly volume: string;
+  readonly message: string;
+}
+
+const PROTECTION = "kubernetes.io/pvc-protection";
+
+/** Why a claim has no volume. Source: getPVCExtractPV. */
+function validateClaim(name: string, claim: PersistentVolumeClaim | undefined): string | undefined {
+  if (!claim) return `failed to fetch PVC from API server: persistentvolumeclaims "${name}" not found`;
+  const { deletionTimestamp, finalizers = [] } = claim.metadata;
+  if (deletionTimestamp && !finalizers.includes(PROTECTION)) return "PVC is being deleted";
+  if (claim.status?.phase !== "Bound") return "PVC is not bound";
+  return claim.spec?.volumeName ? undefined : "PVC has empty pvc.Spec.VolumeName";
+}
+
+/** Why a claim's volume is not bound to the claim. Source: getPVSpec. */
+function validateBinding(name: string, volume: PersistentVolume | undefined, claimUID: string | undefined): string | undefined {
+  if (!volume) return `failed to fetch PV ${name} from API server: persistentvolumes "${name}" not found`;
+  const { claimRef } = volume.spec;
+  if (!claimRef) return `found PV object ${name} but it has a nil pv.Spec.ClaimRef indicating it is not yet bound to the claim`;
+  return claimRef.uid === claimUID ? undefined : `found PV object ${name} but its pv.Spec.ClaimRef.UID ${claimRef.uid} does not point to claim.UID ${claimUID}`;
+}
+
+/** Why a node cannot begin to mount a volume; undefined when it can. Source: createVolumeSpec. */
+function validateVolume(pod: Pod, v: core.Volume, { mounts, devices }: VolumeUses, lookup: VolumeLookup): string | undefined {
+  const name = claimOf(pod, v);
+  if (name === undefined) return undefined;
+  const { namespace, name: podName, uid } = pod.metadata;
+  const claim = lookup.claim(name);
+  const unbound = validateClaim(name, claim);
+  if (!claim || unbound !== undefined) return `error processing PVC ${namespace}/${name}: ${unbound}`;
+  if (v.ephemeral && !claim.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === uid))
+    return `PVC ${namespace}/${name} was not created for pod ${namespace}/${podName} (pod is not owner)`;
+  const volumeName = claim.spec?.volumeName ?? "";
+  const volume = lookup.volume(volumeName);
+  const unmatched = validateBinding(volumeName, volume, claim.metadata.uid);
+  if (unmatched !== undefined) return `error processing PVC ${namespace}/${name}: ${unmatched}`;
+  const mode = volume?.spec.volumeMode ?? "Filesystem";
+  if (mounts.has(v.name) && mode !== "Filesystem") return `volume ${v.name} has volumeMode ${mode}, but is specified in volumeMounts`;
+  if (devices.has(v.name) && mode !== "Block") return `volume ${v.name} has volumeMode ${mode}, but is specified in volumeDevices`;
+  return undefined;
+}
+
+/** In the order of the pod's volumes. */
+export function findUnmountableVolumes(pod: Pod, lookup: VolumeLookup): VolumeFailure[] {
+  if (claimsOf(pod).length === 0) return [];
+  const uses = usesOf(pod);
+  return usedVolumes(pod).flatMap((v) => {
+    const message = validateVolume(pod, v, uses, lookup);
+    return message === undefined ? [] : [{ volume: v.name, message }];
+  });
+}
+
+const listed = (names: Iterable<string>): string => `[${[...new Set(names)].sort().join(" ")}]`;
+
+/**
+ * The kubelet's event for volumes that it cannot begin to mount. `unmounted` and `unattached`: other volumes that are not ready yet. Sources:
+ * volume_manager.go WaitForAttachAndMount, kubelet.go SyncPod.
+ */
+export function createFailedMountEvent(faults: readonly VolumeFailure[], unmounted: readonly string[], unattached: readonly string[]): PodEvent {
+  const failed = faults.map((f) => f.volume);
+  const why = [...new Set(faults.map((f) => f.message))].sort().join("; ");
+  const lists = `unmounted volumes=${listed([...failed, ...unmounted, ...unattached])}, unattached volumes=${listed(unattached)}, failed to process volumes=${listed(failed)}`;
+  return { type: "Warning", reason: "FailedMount", message: `Unable to attach or mount volumes: ${lists}: ${why}` };
+}

@@ -1,0 +1,144 @@
+/** A cluster for each learner, all in this process, and one port for all pages. */
+import { randomBytes } from "node:crypto";
+import { rm } from "node:fs/promises";
+import path from "node:path";
+import type { ClusterOptions } from "../../cluster/index.js";
+import { urlHost } from "../../cluster/identity/certificate-names.js";
+import { createLimiter } from "../../client/limiter.js";
+import { boardToken } from "../../ui/class/tokens.js";
+import { CliError } from "../../cli/errors.js";
+import { makeFolder } from "../../cli/folder.js";
+import { findLab, type Lab, ownLabs } from "../engine/format.js";
+import { openPages, type PageServer } from "../../ui/server/server.js";
+import type { ClassAddress } from "./address.js";
+import { boardRoutes } from "./board.js";
+import { codesOf } from "./codes.js";
+import { forget } from "../engine/forget.js";
+import { type Learner, startLearner } from "./learner.js";
+import type { Lesson } from "./lesson.js";
+import { learnersOf } from "./names.js";
+import { portsFor } from "./ports.js";
+import { type Roster, readRoster, writeRoster } from "./roster.js";
+import { finderOf } from "./sites.js";
+import type { OpenSandbox } from "./terminal/laptop.js";
+import { createLaptops } from "./terminal/laptops.js";
+
+interface ClassSettings {
+  readonly folder: string;
+  readonly address: ClassAddress;
+  /** Names, lab and port are those of the last time by default. */
+  readonly names?: readonly string[];
+  readonly lab?: string;
+  readonly port?: number;
+  /** Begins the lab again. Links and kubeconfigs stay valid. */
+  readonly again?: boolean;
+  readonly language: string;
+  readonly pace: ClusterOptions["pace"];
+  /** Makes the sandboxes for kubectl. Without it, the pages have no terminals. */
+  readonly sandbox?: OpenSandbox;
+  /** Called with the number of learners' clusters that are ready. */
+  readonly onProgress?: (ready: number, all: number) => void;
+}
+
+export interface Linked extends Pick<Learner, "name" | "id" | "port" | "kubeconfig"> {
+  readonly link: string;
+  /** Leads to the page from the address of the class. */
+  readonly code: string;
+}
+
+export interface LabClass {
+  readonly lab: Lab;
+  /** Where learners type their codes. */
+  readonly url: string;
+  /** Opens the board. */
+  readonly link: string;
+  readonly learners: readonly Linked[];
+  /** Learners whose cluster did not start, and why. */
+  readonly failed: readonly { readonly name: string; readonly error: Error }[];
+  stop(): Promise<void>;
+}
+
+/** Thirty learners who press "check" must not stop the server. */
+const CHECKS_AT_ONCE = 2;
+/** More than checks: no learner works yet, and preparing is mostly waiting for pods. */
+const PREPARED_AT_ONCE = 8;
+
+/** The lab, and the name by which the next start finds it. */
+async function labOf(wanted: string | undefined, known: Roster | undefined, again: boolean): Promise<{ readonly lab: Lab; readonly name: string }> {
+  const given = wanted ?? known?.lab ?? (await ownLabs()).find(({ level }) => level === "beginner")?.name ?? "";
+  const lab = await findLab(given);
+  const name = lab.folder === path.resolve(given) ? lab.folder : given;
+  if (known && known.lab !== name && !again)
+    throw new CliError(
+      `this class works at ${known.lab}. --again begins ${lab.name} instead, and removes what learners have done; another --state is another class`,
+    );
+  return { lab, name };
+}
+
+/** Errors: CliError, or the operating system's for ports and folders. */
+export async function openClass({
+  folder,
+  address,
+  names: wanted,
+  lab: wantedLab,
+  port,
+  again = false,
+  language,
+  pace,
+  sandbox,
+  onProgress,
+}: ClassSettings): Promise<LabClass> {
+  await makeFolder(folder);
+  const known = await readRoster(folder);
+  const names = wanted ?? known?.names ?? [];
+  if (names.length === 0) throw new CliError("who learns? Say how many, as in --learners 30, or who, as in --names ana,ben");
+  const all = learnersOf(names);
+  const { lab, name } = await labOf(wantedLab, known, again);
+  const lesson: Lesson = { lab, language, inTurn: createLimiter(CHECKS_AT_ONCE), preparing: createLimiter(PREPARED_AT_ONCE) };
+  const ports = await portsFor(all, port, known, address.listen);
+
+  const homes = path.join(folder, "homes");
+  const laptops = sandbox && createLaptops(homes, sandbox);
+  let ready = 0;
+  let pages: PageServer | undefined;
+  const url = (): string => `http://${urlHost(address.host)}:${pages?.port}/`;
+  const link = (token: string): string | undefined => pages && `${url()}#${token}`;
+  const started = await Promise.allSettled(
+    all.map(async (learner, i) => {
+      const own = path.join(folder, "learners", learner.id);
+      if (again) await Promise.all([forget(own), rm(path.join(homes, learner.id), { recursive: true, force: true })]);
+      const made = await startLearner({ learner, folder: own, address, port: ports.clusters[i] ?? 0, pace, lesson, link, laptops });
+      onProgress?.(++ready, all.length);
+      return made;
+    }),
+  );
+  const learners = started.flatMap((one) => (one.status === "fulfilled" ? one.value : []));
+  const failed = started.flatMap((one, i) => (one.status === "rejected" ? { name: all[i]?.name ?? "", error: one.reason as Error } : []));
+  const stop = async (): Promise<void> => {
+    pages?.close();
+    await laptops?.close();
+    await Promise.all(learners.map((learner) => learner.stop()));
+  };
+  try {
+    if (learners.length === 0) throw failed[0]?.error;
+    const token = known?.token ?? boardToken(randomBytes(24).toString("base64url"));
+    // only now: a page that is still open from the last time continues as soon as the server answers
+    const codes = codesOf(learners.map((learner) => learner.token));
+    const routes = boardRoutes({ token, lesson, learners, codes, url });
+    const tokens = new Map(codes.map((code, i) => [code, learners[i].token]));
+    pages = await openPages(address.listen, ports.pages, finderOf({ token, board: { routes }, learners, codes: tokens }));
+    const others = known?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
+    await writeRoster(folder, { token, port: pages.port, lab: name, names, ports: [...others, ...learners.map(({ id, port }) => ({ id, port }))] });
+    return {
+      lab,
+      url: url(),
+      link: link(token) ?? "",
+      learners: learners.map((learner, i) => ({ ...learner, link: link(learner.token) ?? "", code: codes[i] })),
+      failed,
+      stop,
+    };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}

@@ -1,0 +1,24 @@
+/** What learners get: files in the folder of the class, and lines on the teacher's terminal. */
+import path from "node:path";
+import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
+import { oneLine } from "../../api/kinds/text.js";
+import type { Linked } from "./class.js";
+
+/** A line for each learner: the name, the code and the link. */
+export function table(learners: readonly Linked[]): readonly string[] {
+  const width = Math.max(...learners.map(({ name }) => name.length));
+  return learners.map(({ name, code, link }) => oneLine(`${name.padEnd(width)}  ${code}  ${link}`));
+}
+
+export interface Handouts {
+  readonly links: string;
+  readonly kubeconfigs: string;
+}
+
+export async function writeHandouts(folder: string, learners: readonly Linked[]): Promise<Handouts> {
+  const links = path.join(folder, "links.txt");
+  const kubeconfigs = path.join(folder, "kubeconfigs");
+  await writeFileAtomic(links, `${table(learners).join("\n")}\n`);
+  await Promise.all(learners.map(({ id, kubeconfig }) => writeFileAtomic(path.join(kubeconfigs, id), kubeconfig)));
+  return { links, kubeconfigs };
+}

@@ -1,0 +1,120 @@
+/** One learner: a cluster, the lab in it, and the page that shows both. */
+import path from "node:path";
+import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
+import { renderKubeconfig } from "../../client/kubeconfig/render.js";
+import { urlHost } from "../../cluster/identity/certificate-names.js";
+import type { Kit, LearnerRow } from "../../ui/class/state.js";
+import { learnerToken } from "../../ui/class/tokens.js";
+import { SHORTEST_STOP_MS } from "../../cli/flags.js";
+import { restartStep } from "../engine/course.js";
+import { type Progress, stepIn } from "../engine/progress.js";
+import { pageToken, siteOfCluster } from "../../ui/server/index.js";
+import { labRoutes } from "../../ui/server/lab.js";
+import type { PageSite } from "../../ui/server/server.js";
+import type { ClassAddress } from "./address.js";
+import type { Laptops } from "./terminal/laptops.js";
+import { count, filesOf, type Lesson, openLesson } from "./lesson.js";
+import type { LearnerName } from "./names.js";
+import { recordCheck, recordVisit, openNotebook, recordStep } from "./notes.js";
+
+export interface Learner extends LearnerName {
+  /** Opens only this learner's page. */
+  readonly token: string;
+  readonly port: number;
+  readonly kubeconfig: string;
+  /** `isTeacher`: the teacher looks at the page, which does not count as a visit of the learner. */
+  site(isTeacher: boolean): PageSite;
+  row(): Omit<LearnerRow, "page" | "code">;
+  /** Brings the cluster back to the beginning of the step. */
+  reset(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+interface LearnerSeat {
+  readonly learner: LearnerName;
+  readonly folder: string;
+  readonly address: ClassAddress;
+  /** 0: any free one. */
+  readonly port: number;
+  readonly pace: ClusterOptions["pace"];
+  readonly lesson: Lesson;
+  /** Undefined when learners have no terminals. */
+  readonly laptops: Laptops | undefined;
+  /** The URL of the page that a token opens; undefined before the pages are served. */
+  link(token: string): string | undefined;
+}
+
+/** All learners share one heap, and all of them may make the same mistake at once. */
+const LEARNER_LIMITS = { maxPods: 1000, programMemory: 32 * 1024 * 1024 };
+
+const CONFIG_MAPS = { group: "", version: "v1", resource: "configmaps" };
+
+export async function startLearner(seat: LearnerSeat): Promise<Learner> {
+  const { folder, address, port, pace, link } = seat;
+  let token = "";
+  const cluster = await startCluster({
+    ...{ state: folder, host: address.listen, san: [address.host], port, pace },
+    // a learner is administrator of the cluster but no user of this machine, so its network and files stay out of reach
+    outside: false,
+    environment: "kind",
+    ...LEARNER_LIMITS,
+    shortestStopMs: SHORTEST_STOP_MS,
+    requests: false,
+    page: () => link(token),
+  });
+  token = learnerToken(pageToken(cluster));
+  try {
+    return await withLab(cluster, token, seat);
+  } catch (error) {
+    await cluster.stop();
+    throw error;
+  }
+}
+
+async function withLab(cluster: Cluster, token: string, { learner, folder, address, lesson, laptops }: LearnerSeat): Promise<Learner> {
+  const laptop = laptops?.open({ learner, cluster, files: path.join(lesson.lab.folder, "files") });
+  const session = await openLesson(cluster, folder, lesson, laptop?.run);
+  const notebook = await openNotebook(path.join(folder, "notes.json"));
+  const goesOn = ({ step, begun }: Pick<Progress, "step" | "begun">): void =>
+    notebook.change((notes, now) => recordStep(notes, { step: count(step, lesson.lab.steps.length), begun: count(begun) }, now));
+  const look = (object: Parameters<typeof stepIn>[0]): void => {
+    const found = stepIn(object);
+    if (found) goesOn(found);
+  };
+  const unfollow = cluster.informers.informer(CONFIG_MAPS).handle({ add: look, update: look });
+  const kubeconfig = renderKubeconfig({ server: `https://${urlHost(address.host)}:${cluster.port}`, ca: cluster.ca, token: cluster.token });
+  const pages = siteOfCluster(cluster, {
+    ...labRoutes({ session, terminal: laptop !== undefined, onChecked: (missing) => notebook.change((notes, now) => recordCheck(notes, missing, now)) }),
+    "GET kit": async (): Promise<Kit> => ({
+      learner: learner.name,
+      kubeconfig,
+      files: await filesOf(lesson.lab),
+      language: lesson.language,
+      terminal: laptop !== undefined,
+    }),
+  });
+  const site = { ...pages, terminals: laptop?.terminals };
+  return {
+    ...learner,
+    token,
+    port: cluster.port,
+    kubeconfig,
+    site(isTeacher) {
+      if (!isTeacher) notebook.change(recordVisit);
+      return site;
+    },
+    row() {
+      const { since, ...notes } = notebook.now;
+      return { ...learner, ...notes, quietMs: Date.now() - since };
+    },
+    async reset() {
+      goesOn((await restartStep(await session())).progress);
+    },
+    async stop() {
+      unfollow();
+      site.stop();
+      await cluster.stop();
+      await notebook.close();
+    },
+  };
+}

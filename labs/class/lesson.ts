@@ -1,0 +1,77 @@
+/** The lab of a class in the cluster of one learner. */
+import { readdir, readFile, rm, stat } from "node:fs/promises";
+import path from "node:path";
+import type { Cluster } from "../../cluster/index.js";
+import type { Limiter } from "../../client/limiter.js";
+import { decodeText } from "../../api/kinds/text.js";
+import type { Kit } from "../../ui/class/state.js";
+import { connect } from "../../cli/api.js";
+import { environmentFor } from "../../cli/exec.js";
+import { type Lab, layOut } from "../engine/format.js";
+import { firstStep, isMarked, markStep, type Progress, progressOf } from "../engine/progress.js";
+import { begin, type LabSession } from "../engine/steps.js";
+
+export interface Lesson {
+  readonly lab: Lab;
+  readonly language: string;
+  /** Limits how many checks run at once, because they run on the teacher's machine. */
+  readonly inTurn: Limiter;
+  /** The same for the commands that prepare the first step. */
+  readonly preparing: Limiter;
+}
+
+/** Keeps a number from the cluster within the bounds of the lab, because learners can change it. */
+export const count = (given: number, most = Number.MAX_SAFE_INTEGER): number => Math.min(Math.max(Math.trunc(given) || 0, 0), most);
+
+/**
+ * Begins the lab if it has not begun, and returns a function that reads the progress. Only numbers are read from the cluster: its learner is an administrator,
+ * and could store another lab there, whose commands would run on this machine.
+ */
+export async function openLesson(
+  cluster: Cluster,
+  folder: string,
+  { lab, language, inTurn, preparing }: Lesson,
+  runAtHome: LabSession["runAtHome"],
+): Promise<() => Promise<LabSession>> {
+  const kubeconfig = path.join(folder, "kubeconfig");
+  const files = path.join(folder, "files");
+  const api = await connect(kubeconfig, true);
+  const fresh: LabSession = {
+    api,
+    lab,
+    desk: { folder: files, env: environmentFor(cluster, kubeconfig), inTurn },
+    ...(runAtHome ? { runAtHome } : {}),
+    progress: firstStep(lab, files, language),
+  };
+  const known = await progressOf(api).catch(() => undefined);
+  if (!known) {
+    await rm(files, { recursive: true, force: true });
+    await layOut(lab, files);
+    await begin({ ...fresh, desk: { ...fresh.desk, inTurn: preparing } }, 0);
+  } else if (!(await isMarked(api))) await markStep(api);
+  return async () => {
+    const { step, prepared, begun, hints, started, finished, score } = await progressOf(api);
+    const progress: Progress = {
+      ...fresh.progress,
+      step: count(step, lab.steps.length),
+      prepared: prepared.slice(0, lab.steps.length).map((one) => count(one, lab.steps.length)),
+      begun: count(begun),
+      hints: count(hints),
+      started: count(started),
+      finished: count(finished),
+      ...(score ? { score } : {}),
+    };
+    return { ...fresh, progress };
+  };
+}
+
+/** The files that learners find in their folder, as text. */
+export async function filesOf({ folder }: Lab): Promise<Kit["files"]> {
+  const files = path.join(folder, "files");
+  const names = await readdir(files, { recursive: true }).catch(() => []);
+  const read = names.sort().map(async (name) => {
+    const file = path.join(files, name);
+    return (await stat(file)).isFile() ? [{ name, text: decodeText(await readFile(file)) }] : [];
+  });
+  return (await Promise.all(read)).flat();
+}

@@ -1,0 +1,37 @@
+import { createServer } from "node:net";
+import { CliError } from "../../cli/errors.js";
+import type { LearnerName } from "./names.js";
+import type { Roster } from "./roster.js";
+
+/** The port of the pages; those of the clusters follow. */
+const FIRST = 6500;
+
+interface ClassPorts {
+  /** The port of the pages. */
+  readonly pages: number;
+  /** The ports of the clusters, in the order of the learners. 0: any free port. */
+  readonly clusters: readonly number[];
+}
+
+const isFree = (host: string, port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const server = createServer();
+    server.once("error", () => resolve(false)).listen({ host, port }, () => server.close(() => resolve(true)));
+  });
+
+/** A learner keeps the same port. New ports are close together, so that a firewall can open them as one range. */
+export async function portsFor(learners: readonly LearnerName[], wanted: number | undefined, known: Roster | undefined, host: string): Promise<ClassPorts> {
+  const pages = wanted ?? known?.port ?? FIRST;
+  if (pages !== 0 && !(await isFree(host, pages)))
+    throw new CliError(`port ${pages} is in use: perhaps this class runs already. Otherwise choose another with --port (0 takes any free one)`);
+  const taken = new Map(known?.ports.map(({ id, port }) => [id, port]));
+  const used = new Set(taken.values());
+  const clusters: number[] = [];
+  let next = pages + 1;
+  for (const { id } of learners) {
+    while (pages !== 0 && !taken.has(id) && (used.has(next) || !(await isFree(host, next)))) next++;
+    if (next > 65535) throw new CliError(`above port ${pages} there are not enough free ones: choose a lower --port`);
+    clusters.push(taken.get(id) ?? (pages === 0 ? 0 : next++));
+  }
+  return { pages, clusters };
+}

@@ -1,0 +1,36 @@
+/** What stays the same when a class restarts, so that links and kubeconfigs stay valid. Tokens and certificates of the clusters are in their own folders. */
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
+import { CliError } from "../../cli/errors.js";
+
+export interface Roster {
+  /** Opens the board. */
+  readonly token: string;
+  /** The port of the pages. */
+  readonly port: number;
+  readonly lab: string;
+  /** The learners of the last time. */
+  readonly names: readonly string[];
+  /** The cluster ports of all learners that the class has ever had. */
+  readonly ports: readonly { readonly id: string; readonly port: number }[];
+}
+
+const fileOf = (folder: string): string => path.join(folder, "class.json");
+
+/** Undefined for a new class. */
+export async function readRoster(folder: string): Promise<Roster | undefined> {
+  const file = fileOf(folder);
+  const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
+    if (error.code === "ENOENT") return undefined;
+    throw error;
+  });
+  if (text === undefined) return undefined;
+  try {
+    return JSON.parse(text) as Roster;
+  } catch {
+    throw new CliError(`${file} is damaged. Delete it: learners keep what they have done, but get new links and kubeconfigs`);
+  }
+}
+
+export const writeRoster = (folder: string, roster: Roster): Promise<void> => writeFileAtomic(fileOf(folder), `${JSON.stringify(roster, undefined, 2)}\n`);

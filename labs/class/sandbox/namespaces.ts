@@ -1,0 +1,63 @@
+/** The namespaces of one learner. Two processes that only wait keep them; when they end, the kernel ends all commands there and removes all mounts. */
+import { hold } from "../../../cli/namespaces/holder.js";
+import type { SandboxTools } from "../../../cli/namespaces/tools.js";
+import type { SandboxOptions } from "./types.js";
+
+export interface SandboxNamespaces {
+  /** A process that has all rights over the namespaces. Commands never get them. */
+  readonly owner: number;
+  /** A process without any rights over them. */
+  readonly learner: number;
+  readonly ended: Promise<void>;
+  close(): Promise<void>;
+}
+
+/**
+ * Runs as root of a new user namespace, which has no rights over anything else. $1 is kubectl, $2 the learner's folder, $3 its path in the sandbox.
+ * - /sys is a folder on each machine in which none of the mounted files can be.
+ * - The processes wait for the end of a pipe from mockube, so they also end when mockube is killed.
+ * - After pivot_root there is no umount to start, so it comes from a copy of the mounts. Then no file of the machine is left but kubectl and the folder.
+ * - The last check makes sure of that. /proc is in each Linux, and not in the sandbox.
+ * - `mount` would change a path that goes through /proc/PID/cwd, hence --no-canonicalize.
+ */
+const SETUP = `
+umask 022
+read -r owner _ </proc/self/stat
+exec 3<&0
+ip link set lo up
+mount -t tmpfs -o size=1m,mode=755 sandbox /sys
+cd /sys
+mkdir before bin dev etc tmp
+mkdir -p ".$3"
+echo "127.0.0.1 localhost" >etc/hosts
+for device in null tty; do
+  : >dev/$device
+  mount --bind /dev/$device dev/$device
+  mount -o remount,bind,ro,nosuid,noexec dev/$device
+done
+: >bin/kubectl
+mount --bind "$1" bin/kubectl
+mount -o remount,bind,ro,nosuid,nodev bin/kubectl
+mount -t tmpfs -o size=64m,mode=1777,nosuid,nodev,noexec tmp tmp
+mount --bind "$2" ".$3"
+mount -o remount,bind,nosuid,nodev,noexec ".$3"
+mkfifo waits
+unshare --user --map-user=1000 --map-group=1000 sh -c 'read -r learner _ </proc/self/stat; echo $learner; read -r _' <&3 >waits &
+read -r learner <waits
+rm waits
+mount -o remount,bind,ro,nosuid,nodev,noexec /sys
+unshare --mount sh -ec "
+  nsenter --target $owner --mount pivot_root /sys /sys/before
+  nsenter --target $owner --mount --root=/ umount --no-canonicalize --lazy /proc/$owner/cwd/before"
+[ ! -e /proc ]
+echo $owner $learner
+read -r _
+`;
+
+/** Errors: what the machine's programs say when it cannot have such namespaces. */
+export async function openNamespaces({ unshare }: SandboxTools, { kubectl, home }: Pick<SandboxOptions, "kubectl" | "home">): Promise<SandboxNamespaces> {
+  const namespaces = ["--map-root-user", "--mount", "--net", "--pid", "--ipc", "--uts", "--fork", "--kill-child"];
+  const { line, ended, close } = await hold([unshare, ...namespaces, "sh", "-euc", SETUP, "sh", kubectl, home.source, home.path]);
+  const [owner = 0, learner = 0] = line.split(" ").map(Number);
+  return { owner, learner, ended, close };
+}

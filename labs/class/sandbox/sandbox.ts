@@ -1,0 +1,106 @@
+/** The sandbox of one learner. It begins with the first command. */
+import { closeSync } from "node:fs";
+import type { Server, Socket } from "node:net";
+import { release } from "node:os";
+import { createDoorman, type Doorman } from "../../../cli/namespaces/doorman.js";
+import { variablesOf, wordsToEnter } from "./entrance.js";
+import { openFolder } from "./folder.js";
+import { openNamespaces, type SandboxNamespaces } from "./namespaces.js";
+import { startPiped } from "./piped.js";
+import type { SandboxPlaces } from "./places.js";
+import { startOnTerminal } from "./terminal.js";
+import type { SandboxTools } from "../../../cli/namespaces/tools.js";
+import { type Sandbox, SandboxBusy, type SandboxedCommand, type SandboxedProcess, type SandboxOptions } from "./types.js";
+
+/** The longest time for one command: `kubectl get --watch`, or a shell in a pod. */
+const LONGEST_MS = 60 * 60 * 1000;
+
+interface OpenedSandbox {
+  readonly namespaces: SandboxNamespaces;
+  readonly doorman: Doorman;
+  readonly servers: readonly Server[];
+}
+
+/** kubectl may drop a connection at any time, which must not end mockube. */
+const prepare = (connection: Socket): Socket => connection.setNoDelay().on("error", () => {});
+
+async function open(tools: SandboxTools, { ports, ...options }: SandboxOptions): Promise<OpenedSandbox> {
+  const namespaces = await openNamespaces(tools, options);
+  const doorman = createDoorman(tools, namespaces.owner);
+  try {
+    const wanted = Object.entries(ports);
+    const servers = await Promise.all(wanted.map(([port]) => doorman.listen(Number(port)))).finally(doorman.close);
+    for (const [i, [, enter]] of wanted.entries()) servers[i]?.on("connection", (connection) => enter(prepare(connection))).on("error", () => {});
+    return { namespaces, doorman, servers };
+  } catch (error) {
+    await namespaces.close();
+    throw error;
+  }
+}
+
+export function createSandbox(tools: SandboxTools, options: SandboxOptions, places: SandboxPlaces): Sandbox {
+  let opened: Promise<OpenedSandbox> | undefined;
+  let isClosed = false;
+
+  function begin(): Promise<OpenedSandbox> {
+    if (isClosed) return Promise.reject(new SandboxBusy("the class has ended"));
+    const opening = open(tools, options);
+    const forget = (): void => {
+      if (opened === opening) opened = undefined;
+    };
+    // if the machine has ended it, the next command begins a new one
+    opening.then(async ({ namespaces, doorman, servers }) => {
+      await namespaces.ended;
+      forget();
+      doorman.close();
+      for (const server of servers) server.close();
+    }, forget);
+    return opening;
+  }
+
+  async function start({ args, folder, env, terminal }: SandboxedCommand): Promise<SandboxedProcess> {
+    opened ??= begin();
+    const { namespaces } = await opened;
+    const descriptor = openFolder(`/proc/${namespaces.owner}/root`, folder);
+    const command = {
+      words: [...wordsToEnter(tools, namespaces, release()), ...args],
+      folder: `/proc/${process.pid}/fd/${descriptor}`,
+      env: variablesOf(env),
+    };
+    try {
+      const child = await (terminal ? startOnTerminal(command, terminal) : startPiped(command));
+      void child.exited.then(() => closeSync(descriptor));
+      return child;
+    } catch (error) {
+      closeSync(descriptor);
+      throw (error as NodeJS.ErrnoException).code === "E2BIG" ? new SandboxBusy("Argument list too long") : error;
+    }
+  }
+
+  return {
+    async run(command) {
+      const leave = places.take();
+      try {
+        const child = await places.inTurn(() => start(command));
+        const timer = setTimeout(() => child.signal("SIGTERM"), LONGEST_MS).unref();
+        void child.exited.then(() => {
+          clearTimeout(timer);
+          leave();
+        });
+        return child;
+      } catch (error) {
+        leave();
+        throw error;
+      }
+    },
+    async connect(port) {
+      opened ??= begin();
+      return prepare(await (await opened).doorman.connect(port));
+    },
+    async close() {
+      isClosed = true;
+      const closing = await opened?.catch(() => undefined);
+      await closing?.namespaces.close();
+    },
+  };
+}

@@ -1,0 +1,68 @@
+/** kubectl on a terminal of its own. */
+import { randomUUID } from "node:crypto";
+import { Readable } from "node:stream";
+import type { WindowSize } from "../../../containers/container.js";
+import { createEndFinder } from "./end-mark.js";
+import { childrenOf, controlsOf, type SandboxStart, signalAll } from "./start.js";
+import type { SandboxedProcess } from "./types.js";
+
+/** The most bytes that wait for a slow reader, so that Ctrl-C takes effect soon. */
+const MOST_UNREAD = 128 * 1024;
+
+/**
+ * Keeps the terminal open after the command until mockube has read all: Node drops the rest when a terminal closes (libuv src/unix/stream.c uv__stream_io). $0
+ * is the mark, $1 the folder. The traps let Ctrl-C end only the command.
+ */
+const SCRIPT = `trap : INT QUIT TERM; cd "$1" || exit; shift; "$@"; printf '%s;' "$0$?"; kill -STOP $$`;
+
+/** Error: the library's, on machines that it does not support. */
+export async function startOnTerminal({ words, folder, env }: SandboxStart, size: WindowSize): Promise<SandboxedProcess> {
+  const { spawn } = await import("@lydell/node-pty");
+  const mark = `\u001e${randomUUID()}:`;
+  const shell = { name: env.TERM || "xterm-256color", cwd: "/", env, cols: size.columns, rows: size.rows, encoding: null };
+  const pty = spawn("/bin/sh", ["-c", SCRIPT, mark, folder, ...words], shell);
+  const kubectl = (): readonly number[] => childrenOf(pty.pid).flatMap(childrenOf);
+  let isHeld = false;
+  /** Stops kubectl while the reader is slow. */
+  function hold(wanted: boolean): void {
+    if (isHeld === wanted) return;
+    isHeld = wanted;
+    signalAll(kubectl(), wanted ? "SIGSTOP" : "SIGCONT");
+  }
+  const stdout = new Readable({ highWaterMark: MOST_UNREAD, read: () => hold(false) });
+  const ended = new Promise<number>((resolve) => {
+    const find = createEndFinder(mark);
+    const end = (code: number): void => {
+      stdout.push(null);
+      resolve(code);
+    };
+    pty.onData((piece) => {
+      const { bytes, code } = find(piece as unknown as Uint8Array);
+      if (bytes.length > 0 && !stdout.push(bytes)) hold(true);
+      if (code === undefined) return;
+      end(code);
+      signalAll([pty.pid], "SIGKILL");
+    });
+    // the shell itself was killed
+    pty.onExit(({ exitCode, signal }) => end(signal ? 128 + signal : exitCode));
+  });
+  const { signal, exited } = controlsOf(pty.pid, kubectl, ended);
+  return {
+    stdout,
+    write(bytes) {
+      // the library takes bytes, too, though its types do not say so
+      if (bytes) pty.write(bytes as unknown as string);
+      else signal("SIGKILL");
+      // it may be Ctrl-C
+      hold(false);
+      return true;
+    },
+    ready: () => Promise.resolve(),
+    resize: ({ columns, rows }) => pty.resize(columns, rows),
+    signal(name) {
+      signal(name);
+      hold(false);
+    },
+    exited,
+  };
+}

@@ -1,0 +1,41 @@
+/**
+ * Which pages a token opens: the teacher's opens the board and every page, a learner's only the learner's own. Without a token there is the door, which exchanges
+ * a code for a token.
+ */
+import { requiredParameter } from "../../server/http/control.js";
+import type { DoorAnswer } from "../../ui/class/state.js";
+import { visitToken } from "../../ui/class/tokens.js";
+import { type PageSite, type SiteFinder, sitesBy } from "../../ui/server/server.js";
+import { readCode } from "./codes.js";
+import { createCodeGuard } from "./guard.js";
+import type { Learner } from "./learner.js";
+
+interface ClassSites {
+  /** Opens the board. */
+  readonly token: string;
+  readonly board: PageSite;
+  readonly learners: readonly Learner[];
+  /** The tokens by their codes. */
+  readonly codes: ReadonlyMap<string, string>;
+}
+
+export function finderOf({ token, board, learners, codes }: ClassSites): SiteFinder {
+  const guard = createCodeGuard();
+  const find = sitesBy([
+    [token, () => board],
+    ...learners.flatMap((learner) => [[learner.token, () => learner.site(false)] as const, [visitToken(token, learner.id), () => learner.site(true)] as const]),
+  ]);
+  const doorFor = (address: string): PageSite => ({
+    routes: {
+      "GET door": () => ({}),
+      "POST door": (query): DoorAnswer => {
+        const waitMs = guard.waitFor(address);
+        if (waitMs > 0) return { waitMs };
+        const found = codes.get(readCode(requiredParameter(query, "code")));
+        if (found === undefined) guard.blame(address);
+        return found === undefined ? {} : { token: found };
+      },
+    },
+  });
+  return (shown, address) => (shown === "" ? doorFor(address) : find(shown));
+}

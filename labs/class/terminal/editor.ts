@@ -1,0 +1,62 @@
+/**
+ * Editors for `kubectl edit`. kubectl starts `$KUBE_EDITOR FILE`, but has no other program than itself. So its editor is kubectl, too: it asks this server for
+ * the path of the file, and gets an answer when the learner has edited the file in the shell. Source: kubectl pkg/cmd/util/editor/editor.go Launch.
+ */
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import path from "node:path";
+import type { Duplex } from "node:stream";
+import type { Process } from "../../../containers/program.js";
+
+interface OpenEditing {
+  /** For kubectl. */
+  readonly env: Readonly<Record<string, string>>;
+  close(): void;
+}
+
+export interface EditorDoor {
+  /** The port in the sandbox. */
+  readonly port: number;
+  /** Takes a connection from the sandbox. */
+  enter(connection: Duplex): void;
+  /** Lets kubectl open editors on the terminal of a process. */
+  open(process: Process): OpenEditing;
+  close(): void;
+}
+
+/** `folder`: where kubectl puts the files, which the shell sees, too. */
+export function createEditorDoor(port: number, folder: string): EditorDoor {
+  const waiting = new Map<string, Process>();
+  let last = 0;
+
+  async function edit(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const file = decodeURI(request.url ?? "");
+    const process = waiting.get(String(request.headers["impersonate-user"]));
+    // some versions of kubectl first ask for the version of the server
+    if (!process || !file.startsWith(`${folder}/`)) return void response.writeHead(404).end();
+    const editor = process.env.get("KUBE_EDITOR") || process.env.get("EDITOR") || "vi";
+    // the process may end before its editor does
+    const code = await process.run({ args: [...editor.split(" "), file] }).exited;
+    response.writeHead(code === 0 ? 200 : 500).end();
+  }
+  const server = createServer((request, response) => {
+    edit(request, response).catch(({ message }: Error) => response.writeHead(500).end(message));
+  });
+  // a learner may think for long
+  server.requestTimeout = 0;
+
+  return {
+    port,
+    enter: (connection) => void server.emit("connection", connection),
+    open(process) {
+      const id = String(++last);
+      const { files } = process;
+      for (const one of [path.posix.dirname(folder), folder]) if (!files.kind(one)) files.makeFolder(one);
+      waiting.set(id, process);
+      return {
+        env: { KUBE_EDITOR: `kubectl --server=http://127.0.0.1:${port} --as=${id} get --raw`, TMPDIR: folder },
+        close: () => void waiting.delete(id),
+      };
+    },
+    close: () => void server.closeAllConnections(),
+  };
+}

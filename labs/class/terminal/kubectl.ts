@@ -1,0 +1,118 @@
+/** `kubectl` in a learner's shell: a program that runs the real one in the learner's sandbox. */
+import type { Readable } from "node:stream";
+import type { Descriptor } from "../../../containers/kernel/descriptor.js";
+import type { Process, Program, ProgramOutput } from "../../../containers/program.js";
+import { type Sandbox, SandboxBusy, type SandboxedProcess } from "../sandbox/types.js";
+import { runDiff } from "./diff.js";
+import type { EditorDoor } from "./editor.js";
+import { filesIn, needsTerminal, readsInput } from "./input.js";
+
+/** The part of a learner's machine that kubectl needs. */
+export interface KubectlPlace {
+  /** The learner's home folder: the only one that kubectl sees, too. */
+  readonly home: string;
+  readonly editors: EditorDoor;
+  sandbox(): Promise<Sandbox>;
+}
+
+const isBelow = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
+
+/** Gives kubectl what a descriptor reads. The returned function stops this, and leaves the rest to the next reader. */
+function feed({ source }: Descriptor, child: SandboxedProcess): () => void {
+  let isOver = false;
+  let cancel = (): void => {};
+  const next = (): Promise<Uint8Array | undefined> =>
+    new Promise((resolve) => {
+      cancel = source?.take(resolve) ?? cancel;
+    });
+  void (async () => {
+    while (!isOver) {
+      const bytes = await next();
+      if (isOver && bytes) source?.untake(bytes);
+      else if (!child.write(bytes)) await child.ready();
+      if (!bytes) return;
+    }
+  })();
+  return () => {
+    isOver = true;
+    cancel();
+  };
+}
+
+async function copy(process: Process, from: Readable | undefined, to: ProgramOutput): Promise<void> {
+  if (!from) return;
+  const pieces = from[Symbol.asyncIterator]() as AsyncIterator<Uint8Array>;
+  for (;;) {
+    const { done, value } = await process.until(pieces.next());
+    if (done) return;
+    await to.write(value);
+  }
+}
+
+/** Connects kubectl with the streams of the process, and waits for its end. */
+async function join(process: Process, child: SandboxedProcess, hasTerminal: boolean): Promise<number> {
+  const input = process.descriptors.get(0);
+  const { terminal } = input ?? {};
+  process.on("INT", () => child.signal("SIGINT"));
+  process.on("TERM", () => child.signal("SIGTERM"));
+  process.on("WINCH", () => terminal && hasTerminal && child.resize(terminal));
+  const isReader = readsInput(process.args);
+  const stop = isReader && input ? feed(input, child) : undefined;
+  if (hasTerminal && terminal) terminal.raw = true;
+  else if (!isReader) child.write(undefined);
+  try {
+    await Promise.all([copy(process, child.stdout, process.stdout), copy(process, child.stderr, process.stderr)]);
+    return await process.until(child.exited);
+  } finally {
+    stop?.();
+    if (hasTerminal && terminal) terminal.raw = false;
+  }
+}
+
+/** In the sandbox, such a file would be missing, or another one would have its name. */
+const isOutside = ({ files }: Process, home: string, file: string): boolean =>
+  files.kind(file) !== undefined && !isBelow(home, file.startsWith("/") ? file : files.folder);
+
+async function fail({ stderr }: Process, why: string): Promise<number> {
+  await stderr.write(`kubectl: ${why}\n`);
+  return 1;
+}
+
+export const kubectlIn =
+  (placeOf: (process: Process) => KubectlPlace): Program =>
+  async (process) => {
+    const place = placeOf(process);
+    const { home, editors } = place;
+    const [, ...args] = process.args;
+    if (filesIn(args).some((file) => isOutside(process, home, file))) return fail(process, `only files in ${home} can be used`);
+    if (args[0] === "diff" && args.length > 1 && !args.some((arg) => /^(?:-h|--help)$/.test(arg))) return runDiff(process, args.slice(1));
+    const { terminal } = process.descriptors.get(0) ?? {};
+    const hasTerminal = terminal !== undefined && process.descriptors.get(1)?.terminal === terminal && needsTerminal(args);
+    const editing = editors.open(process);
+    const started = place.sandbox().then((sandbox) =>
+      sandbox.run({
+        args,
+        folder: isBelow(home, process.files.folder) ? process.files.folder : home,
+        env: { ...Object.fromEntries(process.env), ...editing.env },
+        ...(hasTerminal ? { terminal: { columns: terminal.columns, rows: terminal.rows } } : {}),
+      }),
+    );
+    let isOver = false;
+    try {
+      const child = await process.until(started).catch(async (error: Error) => {
+        if (error instanceof SandboxBusy) return error.message;
+        throw error;
+      });
+      if (typeof child === "string") return await fail(process, child);
+      const code = await join(process, child, hasTerminal);
+      isOver = true;
+      return code;
+    } finally {
+      editing.close();
+      if (!isOver)
+        started.then(
+          (child) => child.signal("SIGKILL"),
+          () => {},
+        );
+    }
+  };

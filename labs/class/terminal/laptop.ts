@@ -1,0 +1,125 @@
+/** The machine of one learner: a container with the home folder, in which each terminal is a shell, and a sandbox for kubectl. */
+import { connect } from "node:net";
+import type { Duplex } from "node:stream";
+import type { Cluster } from "../../../cluster/index.js";
+import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
+import type { Containers, RunningContainer, Sink } from "../../../containers/container.js";
+import type { LearnerName } from "../names.js";
+import type { Sandbox, SandboxOptions } from "../sandbox/types.js";
+import { createEditorDoor } from "./editor.js";
+import { makeHome } from "./home.js";
+import type { KubectlPlace } from "./kubectl.js";
+
+/** Makes the sandbox of one learner. */
+export type OpenSandbox = (options: Omit<SandboxOptions, "kubectl">) => Promise<Sandbox>;
+
+export interface LaptopOwner {
+  readonly learner: LearnerName;
+  readonly cluster: Pick<Cluster, "url" | "port" | "ca" | "token" | "why">;
+  /** The folder with the files of the lab. */
+  readonly files: string;
+}
+
+export interface Laptop extends KubectlPlace {
+  readonly owner: LaptopOwner;
+  /** Connects to a port of `localhost`. Undefined: no program listens there. */
+  connect(port: number): Promise<Duplex | undefined>;
+  /** The container, which starts with the first terminal. */
+  container(): Promise<RunningContainer>;
+  close(): Promise<void>;
+}
+
+interface LaptopParts {
+  /** Where its home folder is on this machine. */
+  readonly folder: string;
+  readonly address: string;
+  readonly containers: Containers;
+  readonly openSandbox: OpenSandbox;
+}
+
+/** The most that a home folder may hold. */
+const MOST_BYTES = 100 * 1024 * 1024;
+/** A port that no learner forwards. */
+const EDITOR_PORT = 61_000;
+/** The log of a program that only waits. */
+const NOWHERE: Sink = {
+  put(_, done) {
+    done(true);
+    return () => {};
+  },
+};
+
+/** What each shell runs first. A learner's own lines go into `~/.bashrc`. */
+const startFile = (name: string): string => `PS1='${name}:\\w$ '
+export EDITOR=nano
+alias k=kubectl ls='ls --color=auto' grep='grep --color=auto'
+complete -o default -F __start_kubectl kubectl k
+`;
+
+/** Leads a connection to a port of this machine. */
+function lead(connection: Duplex, host: string, port: number): void {
+  const server = connect(port, host);
+  const end = (): void => {
+    connection.destroy();
+    server.destroy();
+  };
+  connection.on("error", end).on("close", end);
+  server.on("error", end).on("close", end);
+  connection.pipe(server).pipe(connection);
+}
+
+export function createLaptop(owner: LaptopOwner, { folder, address, containers, openSandbox }: LaptopParts): Laptop {
+  const { learner, cluster } = owner;
+  const host = new URL(cluster.url).hostname.replace(/^\[(.*)\]$/, "$1");
+  const home = `/home/${learner.id}`;
+  const editors = createEditorDoor(EDITOR_PORT, `${home}/.kube/tmp`);
+  const server = `https://127.0.0.1:${cluster.port}`;
+  let sandbox: Promise<Sandbox> | undefined;
+  let container: Promise<RunningContainer> | undefined;
+
+  async function start(): Promise<RunningContainer> {
+    await makeHome({ folder, files: owner.files, kubeconfig: renderKubeconfig({ server, ca: cluster.ca, token: cluster.token }) });
+    return containers.start({
+      image: "laptop",
+      env: new Map(Object.entries({ USER: learner.id, TERM: "xterm-256color", LANG: "C.UTF-8" })),
+      hostname: "laptop",
+      address,
+      workingDir: home,
+      mounts: [
+        { path: home, source: { kind: "folder", folder, mode: 0o755, size: () => MOST_BYTES } },
+        // the learner is root, to whom the files belong that kubectl writes
+        { path: "/etc/passwd", source: { kind: "file", content: () => `${learner.id}:x:0:0::${home}:/bin/bash\n` } },
+        { path: "/etc/bash.bashrc", source: { kind: "file", content: () => startFile(learner.id) } },
+      ],
+      startedAt: Date.now(),
+      stdout: NOWHERE,
+      stderr: NOWHERE,
+    });
+  }
+  return {
+    owner,
+    home,
+    editors,
+    sandbox() {
+      sandbox ??= openSandbox({
+        home: { source: folder, path: home },
+        ports: { [cluster.port]: (connection) => lead(connection, host, cluster.port), [EDITOR_PORT]: (connection) => editors.enter(connection) },
+      });
+      return sandbox;
+    },
+    container() {
+      container ??= start();
+      return container;
+    },
+    async connect(port) {
+      if (port === cluster.port) return connect(port, host);
+      const opened = await sandbox?.catch(() => undefined);
+      return opened?.connect(port).catch(() => undefined);
+    },
+    async close() {
+      editors.close();
+      (await container?.catch(() => undefined))?.kill();
+      await (await sandbox?.catch(() => undefined))?.close();
+    },
+  };
+}

@@ -1,0 +1,86 @@
+/**
+ * The machines on which learners type: containers of a runtime of their own, which no cluster shows. As on a laptop, names of Services and addresses of pods lead
+ * nowhere there. `localhost` has the learner's API server, and what `kubectl port-forward` opens.
+ */
+import path from "node:path";
+import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js";
+import { systemClock } from "../../../client/clock/clock.js";
+import type { Process } from "../../../containers/program.js";
+import { createContainers } from "../../../containers/runtime.js";
+import type { Ran } from "../../engine/commands.js";
+import { joinPage, type Terminals } from "../../../ui/server/terminal.js";
+import { kubectlIn } from "./kubectl.js";
+import { createLaptop, type Laptop, type LaptopOwner, type OpenSandbox } from "./laptop.js";
+import { openShell } from "./screen.js";
+import { runScript } from "./script.js";
+import { mockubeIn } from "./why.js";
+
+interface OpenLaptop {
+  /** For the learner's page. */
+  readonly terminals: Terminals;
+  /** Runs a script in the learner's home folder. */
+  run(script: string): Promise<Ran>;
+}
+
+export interface Laptops {
+  open(owner: LaptopOwner): OpenLaptop;
+  close(): Promise<void>;
+}
+
+/** Terminals that a learner can have open at a time. */
+const MOST_OPEN = 10;
+
+/** The answer of a name server that knows no name. Source: RFC 1035, 4.1.1. */
+function unknownName(question: Uint8Array): Uint8Array {
+  const answer = Uint8Array.from(question);
+  answer[2] |= 0x80;
+  answer[3] = (answer[3] & 0xf0) | 3;
+  return answer;
+}
+
+/** `folder`: has the home folders. */
+export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops {
+  const laptops = new Map<string, Laptop>();
+  const laptopOf = ({ machine }: Process): Laptop => laptops.get(machine.network.address) as Laptop;
+  // one runtime for all learners, so that their programs take turns
+  const containers = createContainers({
+    time: systemClock,
+    memory: DEFAULT_PROGRAM_MEMORY,
+    state: path.dirname(folder),
+    ask: async (question) => unknownName(question),
+    lets: (from, to) => from === to.address,
+    beyond: async (address, port) => laptops.get(address)?.connect(port),
+    laptop: { kubectl: kubectlIn(laptopOf), mockube: mockubeIn((process) => laptopOf(process).owner.cluster.why) },
+  });
+  return {
+    open(owner) {
+      const number = laptops.size + 1;
+      const address = `10.0.${number >> 8}.${number & 255}`;
+      const laptop = createLaptop(owner, { folder: path.join(folder, owner.learner.id), address, containers, openSandbox });
+      laptops.set(address, laptop);
+      let open = 0;
+      const terminals: Terminals = (socket) => {
+        if (open === MOST_OPEN) {
+          socket.send(`You have ${open} terminals already: close one of them first.\r\n`);
+          return socket.close();
+        }
+        open++;
+        socket.on("close", () => open--);
+        // what the page says meanwhile waits
+        socket.pause();
+        laptop
+          .container()
+          .then((container) => joinPage(socket, openShell(container, ["bash"])))
+          .catch(({ message }: Error) => {
+            socket.send(`${message}\r\n`);
+            socket.close();
+          })
+          .finally(() => socket.resume());
+      };
+      return { terminals, run: async (script) => runScript(await laptop.container(), script) };
+    },
+    async close() {
+      await Promise.all([...laptops.values()].map((laptop) => laptop.close()));
+    },
+  };
+}

@@ -1,0 +1,98 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { celValue } from "../../api/cel/evaluate/json.js";
+import { programOf } from "../../api/cel/evaluate/program.js";
+import { CelEnvironment } from "../../api/cel/index.js";
+import type { ClusterApi } from "../../cli/api.js";
+import { type CommandEnvironment, inTurnAt, type Ran, run } from "./commands.js";
+import type { LabCheck, StepDefinition } from "./format.js";
+import { type Got, get } from "./get.js";
+
+const ENVIRONMENT = new CelEnvironment({ variables: { object: "dyn" } });
+const SHORTEST_PAUSE_MS = 50;
+const LONGEST_PAUSE_MS = 1000;
+
+/** Why a check fails. */
+export interface CheckFailure {
+  readonly check: LabCheck;
+  /** What was found instead. */
+  readonly found: string;
+}
+
+/** Whether an expression is true for an object. Returns the error of an expression that cannot be read. */
+export function holds(expression: string, object: unknown): boolean | string {
+  const compiled = ENVIRONMENT.compile(expression);
+  if ("error" in compiled) throw new Error(`${expression}: ${compiled.error}`);
+  const program = programOf(compiled);
+  if ("error" in program) throw new Error(`${expression}: ${program.error}`);
+  const outcome = program.run({ object: celValue(object) });
+  // the field does not exist yet
+  return "error" in outcome ? outcome.error : outcome.value === true;
+}
+
+/** Where checks look: the cluster, and the learner's folder. */
+export interface CheckContext {
+  readonly api: ClusterApi;
+  readonly desk: CommandEnvironment;
+  /** Runs a command in the learner's own folder, where that is not the one of `desk`. */
+  readonly runAtHome?: (script: string) => Promise<Ran>;
+}
+
+/** Commands that ask the cluster run at the desk, where kubectl is set up for it whatever the learner does. */
+const runCheck = (script: string, { desk, runAtHome }: CheckContext): Promise<Ran> =>
+  runAtHome && !/\bkubectl\b/.test(script) ? runAtHome(script) : run(script, desk);
+
+async function gotten(what: string, { api, desk }: CheckContext): Promise<Got> {
+  const got = await get(api, what);
+  if (got) return got;
+  const { code, stdout, stderr } = await run(`kubectl get ${what} -o json`, desk);
+  return code === 0 ? { object: JSON.parse(stdout) } : { error: stderr.trim() };
+}
+
+async function lookAt(check: LabCheck, place: CheckContext): Promise<CheckFailure | undefined> {
+  if (check.run !== undefined) {
+    const { stdout, stderr, isCutOff } = await runCheck(check.run, place);
+    const wanted = String(check.prints).trim();
+    return stdout.trim() === wanted && !isCutOff ? undefined : { check, found: `$ ${check.run.trim()}\n${(stdout + stderr).trim()}` };
+  }
+  const got = await gotten(check.get ?? "", place);
+  if ("error" in got) return { check, found: got.error };
+  return holds(check.holds ?? "false", got.object) === true ? undefined : { check, found: "" };
+}
+
+/** Whether all checks succeed at this moment. Stops at the first that fails. */
+export async function isDone({ checks }: StepDefinition, place: CheckContext): Promise<boolean> {
+  for (const check of checks) if (await lookAt(check, place)) return false;
+  return true;
+}
+
+async function failuresNow({ checks }: StepDefinition, place: CheckContext): Promise<readonly CheckFailure[]> {
+  const failures: CheckFailure[] = [];
+  for (const check of checks) {
+    const failure = await lookAt(check, place);
+    if (failure) failures.push(failure);
+  }
+  return failures;
+}
+
+/** The cluster's revision, which grows with every write. */
+const revisionOf = async ({ api }: CheckContext): Promise<string> => (await api.ask("GET", "/api/v1/namespaces?limit=1")).body.metadata?.resourceVersion;
+
+/**
+ * All checks that fail. A cluster needs time to do what the learner asked for, so they are repeated for `patienceMs`, less and less often. `stillMs`: stops
+ * earlier when the cluster has not changed for so long.
+ */
+export async function failuresOf(step: StepDefinition, place: CheckContext, patienceMs: number, stillMs?: number): Promise<readonly CheckFailure[]> {
+  const { desk } = place;
+  const deadline = performance.now() + patienceMs;
+  let last = { revision: "", since: 0 };
+  for (let pause = SHORTEST_PAUSE_MS; performance.now() < deadline; pause = Math.min(1.5 * pause, LONGEST_PAUSE_MS)) {
+    if (await inTurnAt(desk, () => isDone(step, place))) return [];
+    if (stillMs !== undefined) {
+      const revision = await revisionOf(place);
+      if (revision !== last.revision) last = { revision, since: performance.now() };
+      else if (performance.now() - last.since >= stillMs) break;
+    }
+    await sleep(pause);
+  }
+  return inTurnAt(desk, () => failuresNow(step, place));
+}

@@ -1,0 +1,81 @@
+/** Runs the commands of labs in a shell, as a learner would type them. */
+import { type ChildProcess, spawn } from "node:child_process";
+import type { Limiter } from "../../client/limiter.js";
+
+/** What came of a command. */
+export interface Ran {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+  /** The command was ended at the time limit. */
+  readonly isCutOff: boolean;
+}
+
+/** The folder in which commands run, and the environment in which kubectl finds the cluster. */
+export interface CommandEnvironment {
+  readonly folder: string;
+  readonly env: NodeJS.ProcessEnv;
+  /** Limits how many checks and preparations run at once, where many learners share a machine. */
+  readonly inTurn?: Limiter;
+}
+
+export const inTurnAt = <T>({ inTurn }: CommandEnvironment, work: () => Promise<T>): Promise<T> => (inTurn ? inTurn(work) : work());
+
+/** Far more time than any command of a lab needs. */
+export const LIMIT_MS = 60_000;
+
+/** Ends a command and all processes that it has started: they are one process group. */
+export function end({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): void {
+  try {
+    if (pid) process.kill(-pid, signal);
+  } catch {
+    // all its processes have ended already
+  }
+}
+
+const running = new Set<ChildProcess>();
+
+/** Ctrl-C in the terminal does not reach other process groups, so this ends them. */
+function stop(signal: NodeJS.Signals): void {
+  for (const child of running) end(child);
+  process.off("SIGINT", stop).off("SIGTERM", stop);
+  process.kill(process.pid, signal);
+}
+
+function begins(child: ChildProcess): void {
+  if (running.size === 0) process.on("SIGINT", stop).on("SIGTERM", stop);
+  running.add(child);
+}
+
+function ends(child: ChildProcess): void {
+  running.delete(child);
+  if (running.size === 0) process.off("SIGINT", stop).off("SIGTERM", stop);
+}
+
+/** Runs a script until its first command that fails. */
+export function run(script: string, { folder, env }: CommandEnvironment, limitMs = LIMIT_MS): Promise<Ran> {
+  return new Promise((resolve, reject) => {
+    const child = spawn("sh", ["-e", "-c", script], { cwd: folder, env, stdio: ["ignore", "pipe", "pipe"], detached: true });
+    begins(child);
+    const said = { stdout: "", stderr: "" };
+    for (const name of ["stdout", "stderr"] as const) child[name].setEncoding("utf8").on("data", (piece: string) => (said[name] += piece));
+    let isCutOff = false;
+    const timer = setTimeout(() => {
+      isCutOff = true;
+      end(child);
+    }, limitMs);
+    const isOver = (): void => {
+      clearTimeout(timer);
+      ends(child);
+    };
+    child.on("error", (error) => {
+      isOver();
+      reject(error);
+    });
+    child.on("close", (code) => {
+      isOver();
+      if (isCutOff) said.stderr += `the command did not end within ${limitMs / 1000} s, and was stopped\n`;
+      resolve({ code: code ?? 1, ...said, isCutOff });
+    });
+  });
+}

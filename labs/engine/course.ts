@@ -1,0 +1,119 @@
+/** What a learner can do at each step of a lab, on the command line and on the page. */
+import type { ClusterApi } from "../../cli/api.js";
+import { CliError } from "../../cli/errors.js";
+import type { CheckFailure } from "./check.js";
+import { run } from "./commands.js";
+import { isDone, markDone } from "./done.js";
+import { type ExamResult, resultOf } from "./exam.js";
+import { findAgain, type Lab, ownLabs, wordsAt } from "./format.js";
+import { phrasesFor } from "./phrases.js";
+import { backToStep, progressOf, saveProgress } from "./progress.js";
+import { begin, prepare, scoreNow, waitForStep, type LabSession, stepAt } from "./steps.js";
+
+/** How long a check waits for the cluster to do what the learner asked for. */
+const PATIENCE_MS = 5000;
+/** Longer than a simulated pod stays in one stage here. */
+const STILL_MS = 2000;
+
+/** The lab that has begun in a cluster. `env` is for its commands, and says where kubectl finds that cluster. */
+export async function sessionWith(api: ClusterApi, env: NodeJS.ProcessEnv): Promise<LabSession> {
+  const progress = await progressOf(api);
+  return { api, progress, lab: await findAgain(progress.lab), desk: { folder: progress.desk, env } };
+}
+
+/** There is no help while an exam runs. */
+function refuseInExam({ lab, progress }: LabSession): void {
+  if (lab.exam && progress.finished === 0) throw new CliError(phrasesFor(progress).inExam);
+}
+
+/** The checks of the step that still fail. */
+export async function checkStep(session: LabSession): Promise<readonly CheckFailure[]> {
+  refuseInExam(session);
+  if (!stepAt(session)) throw new CliError(phrasesFor(session.progress).allDone);
+  return waitForStep(session, PATIENCE_MS, STILL_MS);
+}
+
+/** Each call returns the next hint, up to the last. */
+export async function nextHint(session: LabSession): Promise<{ readonly text: string; readonly isLast: boolean }> {
+  refuseInExam(session);
+  const { api, lab, progress } = session;
+  const hints = wordsAt(lab, progress)?.hints ?? [];
+  const at = Math.min(progress.hints, hints.length - 1);
+  const text = hints[at];
+  if (text === undefined) throw new CliError(phrasesFor(progress).noHint);
+  await saveProgress(api, { ...progress, hints: at + 1 });
+  return { text, isLast: at === hints.length - 1 };
+}
+
+/** The commands that solve the step; after an exam, those of all tasks. */
+export function solutions(session: LabSession): readonly { readonly title: string; readonly commands: string }[] {
+  refuseInExam(session);
+  const { lab, progress } = session;
+  const steps = lab.steps.map(({ solution }, step) => ({ title: wordsAt(lab, { ...progress, step })?.title ?? "", commands: solution.trim() }));
+  if (lab.exam) return steps;
+  if (!stepAt(session)) throw new CliError(phrasesFor(progress).allDone);
+  return [steps[progress.step]];
+}
+
+/** Solves the step for a learner who wants to skip it, because the next steps build on it. `ran`: the commands, if it was not done already. */
+export async function solveStep(session: LabSession): Promise<{ readonly solved: LabSession; readonly ran?: string }> {
+  const step = stepAt(session);
+  if (!step || (await waitForStep(session, 0)).length === 0) return { solved: session };
+  const begun = await restartStep(session);
+  const { code, stderr } = await run(step.solution, begun.desk);
+  if (code !== 0) throw new CliError(phrasesFor(begun.progress).cannotSolve(stderr.trim()));
+  await waitForStep(begun, PATIENCE_MS);
+  return { solved: begun, ran: step.solution.trim() };
+}
+
+/** Whether `next` has nowhere to go. An exam ends only with `finish`, so it stays at its last task. */
+export const isAtEnd = ({ lab, progress }: LabSession): boolean => progress.step >= (lab.exam ? lab.steps.length - 1 : lab.steps.length);
+
+/** Goes on to the next step. */
+export const goOn = async (session: LabSession): Promise<LabSession> => {
+  const { progress } = session;
+  if (isAtEnd(session)) return session;
+  const next = await begin(session, progress.step + 1);
+  if (!stepAt(next)) await markDone(progress);
+  return next;
+};
+
+/** Goes to any task of an exam. `number` counts from 1. */
+export async function goTo(session: LabSession, number: number): Promise<LabSession> {
+  const { exam, steps } = session.lab;
+  const phrases = phrasesFor(session.progress);
+  if (!exam) throw new CliError(phrases.noTasks);
+  if (!steps[number - 1]) throw new CliError(phrases.tasksAre(steps.length));
+  return begin(session, number - 1);
+}
+
+/** The lab that a learner takes after this one: the next of the course that is not done. */
+export async function labAfter({ name }: Lab): Promise<Lab | undefined> {
+  const labs = await ownLabs();
+  const at = labs.findIndex((lab) => lab.name === name);
+  return [...labs.slice(at + 1), ...labs.slice(0, Math.max(at, 0))].find((lab) => !isDone(lab));
+}
+
+/** Ends an exam and counts its points. The result of an exam that has ended stays as it is. */
+export async function finishExam(session: LabSession): Promise<ExamResult> {
+  const { api, lab } = session;
+  if (!lab.exam) throw new CliError(phrasesFor(session.progress).noExam);
+  if (session.progress.score) return resultOf(lab, session.progress);
+  const progress = { ...session.progress, finished: session.progress.finished || Date.now(), score: await scoreNow(session) };
+  const result = resultOf(lab, progress);
+  await saveProgress(api, progress);
+  if (result.passed) await markDone(progress);
+  return result;
+}
+
+/** Brings the cluster back to the beginning of the step. An exam's task with a namespace of its own leaves the work on other tasks as it is. */
+export async function restartStep(session: LabSession): Promise<LabSession> {
+  const { api } = session;
+  if (session.lab.exam && stepAt(session)?.namespace) await prepare(session, session.progress.step);
+  else await backToStep(api);
+  // these may have changed since the step began
+  const { lab, desk, language, finished, score } = session.progress;
+  const progress = { ...(await progressOf(api)), lab, desk, language, finished, begun: Date.now(), ...(score ? { score } : {}) };
+  await saveProgress(api, progress);
+  return { ...session, progress };
+}

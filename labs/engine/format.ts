@@ -1,0 +1,165 @@
+/** Reads a lab from its folder: lab.yaml has the steps, checks and solutions; en.md and other languages have the texts; files/ has the learner's files. */
+import { cp, mkdir, readdir, stat } from "node:fs/promises";
+import path from "node:path";
+import { fileURLToPath } from "node:url";
+import { parse } from "yaml";
+import { readTextFile } from "../../cluster/options/text-file.js";
+import { CliError } from "../../cli/errors.js";
+import { type StepWords, type LabWords, wordsOf } from "./words.js";
+
+/** A condition that must be true when a step is done. */
+export interface LabCheck {
+  readonly name: string;
+  /** The arguments of `kubectl get`: `statefulset/web`, `pods -l app=web`. */
+  readonly get?: string;
+  /** A CEL expression about `object`, which is the result of `get`. Several objects are a list, in `object.items`. */
+  readonly holds?: string;
+  /** A command, and the complete output that it must print. */
+  readonly run?: string;
+  readonly prints?: string;
+}
+
+export interface StepDefinition {
+  /** Its points in an exam; 1 by default. */
+  readonly points?: number;
+  /** The namespace that an exam's task has to itself. mockube makes it, and makes it anew when the learner starts the task again. */
+  readonly namespace?: string;
+  /** The lab that teaches what an exam's task asks for. */
+  readonly lesson?: string;
+  /** Commands that prepare the step. */
+  readonly before?: string;
+  readonly checks: readonly LabCheck[];
+  readonly solution: string;
+  /** Other commands that solve the step, for `mockube lab test`. */
+  readonly also?: readonly string[];
+  /** Commands that look right and are not: the checks must refuse each. */
+  readonly wrong?: readonly string[];
+}
+
+export interface Lab {
+  readonly name: string;
+  readonly folder: string;
+  readonly level: string;
+  /** How long the lab usually takes; the time limit of an exam. */
+  readonly minutes: number;
+  /** Its place in the course, within its level; labs without one come last. */
+  readonly order?: number;
+  /** An exam gives no help, and counts the points at the end. */
+  readonly exam?: { readonly pass: number };
+  readonly steps: readonly StepDefinition[];
+  /** The texts by language. */
+  readonly words: ReadonlyMap<string, LabWords>;
+}
+
+const LEVELS = ["beginner", "intermediate", "advanced"];
+const LAB = new Set(["level", "minutes", "order", "exam", "steps"]);
+const STEP = new Set(["points", "namespace", "lesson", "before", "checks", "solution", "also", "wrong"]);
+const CHECK = new Set(["name", "get", "holds", "run", "prints"]);
+
+type LabFields = Readonly<Record<string, unknown>>;
+const isText = (value: unknown): value is string => typeof value === "string" && value !== "";
+const isFields = (value: unknown): value is LabFields => typeof value === "object" && value !== null && !Array.isArray(value);
+
+/** The mistakes in the steps, one sentence each. */
+function* mistakesOf(lab: LabFields): Generator<string> {
+  const { level, minutes, exam, steps } = lab;
+  for (const key of Object.keys(lab)) if (!LAB.has(key)) yield `${key} is not known; there are ${[...LAB].join(", ")}`;
+  if (exam !== undefined && !(isFields(exam) && Number(exam.pass) > 0 && Number(exam.pass) <= 100))
+    yield "exam.pass is the percentage of points that is enough";
+  if (!LEVELS.includes(level as string)) yield `level is one of ${LEVELS.join(", ")}`;
+  if (!(Number(minutes) > 0)) yield "minutes is a number";
+  if (lab.order !== undefined && !(Number(lab.order) > 0)) yield "order is a number";
+  if (!Array.isArray(steps) || steps.length === 0) return yield "steps is a list of steps";
+  for (const [i, step] of steps.entries()) {
+    const where = `steps[${i}]`;
+    if (!isFields(step)) return yield `${where} has fields`;
+    for (const key of Object.keys(step)) if (!STEP.has(key)) yield `${where}.${key} is not known; there are ${[...STEP].join(", ")}`;
+    if (step.points !== undefined && !(Number(step.points) > 0)) yield `${where}.points is a number`;
+    if (step.namespace !== undefined && !/^[a-z0-9-]{1,63}$/.test(String(step.namespace))) yield `${where}.namespace is the name of a namespace`;
+    if (!isText(step.solution)) yield `${where}.solution has the commands that solve it`;
+    for (const key of ["also", "wrong"])
+      if (step[key] !== undefined && !(Array.isArray(step[key]) && step[key].every(isText))) yield `${where}.${key} is a list of commands`;
+    if (!Array.isArray(step.checks) || step.checks.length === 0) yield `${where}.checks is a list of checks`;
+    for (const [j, check] of (Array.isArray(step.checks) ? step.checks : []).entries()) {
+      const at = `${where}.checks[${j}]`;
+      if (!isFields(check)) return yield `${at} has fields`;
+      for (const key of Object.keys(check)) if (!CHECK.has(key)) yield `${at}.${key} is not known; there are ${[...CHECK].join(", ")}`;
+      if (!isText(check.name)) yield `${at}.name is missing`;
+      if (isText(check.get) === isText(check.run)) yield `${at} has either get, with holds, or run, with prints`;
+      else if (isText(check.get) ? !isText(check.holds) : check.prints === undefined)
+        yield `${at} does not say what is right: ${check.get ? "holds" : "prints"} is missing`;
+    }
+  }
+}
+
+/** What is missing in the texts of a language. */
+function* missingIn({ steps }: Pick<Lab, "steps">, words: LabWords): Generator<string> {
+  if (words.steps.length !== steps.length) yield `has ${words.steps.length} steps, and lab.yaml ${steps.length}`;
+  for (const [i, { checks }] of steps.entries())
+    for (const { name } of checks)
+      if (words.steps[i] && !words.steps[i].missing.has(name)) yield `step ${i + 1} does not say what is missing for the check "${name}"`;
+}
+
+/** Errors: CliError with all mistakes. */
+export async function readLab(folder: string): Promise<Lab> {
+  const { readYamlText } = await import("../../cluster/copies/import-export/documents.js");
+  const text = await readYamlText(path.join(folder, "lab.yaml"), (message) => {
+    throw new CliError(message);
+  });
+  const fields = parse(text) as unknown;
+  const mistakes = isFields(fields) ? [...mistakesOf(fields)].map((mistake) => `lab.yaml: ${mistake}`) : ["lab.yaml: it has no fields"];
+  const lab = fields as Pick<Lab, "level" | "minutes" | "order" | "exam" | "steps">;
+  const words = new Map<string, LabWords>();
+  for (const file of (await readdir(folder)).sort()) {
+    const language = /^([a-z]{2})\.md$/.exec(file)?.[1];
+    if (language) words.set(language, wordsOf(await readTextFile(path.join(folder, file))));
+  }
+  if (words.size === 0) mistakes.push("there is no en.md with the words");
+  if (mistakes.length === 0) for (const [language, one] of words) for (const missing of missingIn(lab, one)) mistakes.push(`${language}.md: ${missing}`);
+  if (mistakes.length > 0) throw new CliError([`${folder} is no lab yet:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
+  const { level, minutes, order, exam, steps } = lab;
+  return { name: path.basename(folder), folder, level, minutes, order, exam, steps, words };
+}
+
+/** The labs that come with mockube, next to the program. */
+const OWN = fileURLToPath(new URL("../../labs", import.meta.url));
+
+/** Finds one of mockube's labs by its name, or any lab by its folder. */
+export async function findLab(name: string): Promise<Lab> {
+  const places = [path.join(OWN, name), path.resolve(name)];
+  for (const place of places) if (await stat(path.join(place, "lab.yaml")).catch(() => undefined)) return readLab(place);
+  const names = (await ownLabs()).map((lab) => lab.name);
+  throw new CliError(`there is no lab "${name}"; there are ${names.join(", ")}`);
+}
+
+/** The text by which a lab is found again: the name of one of mockube's labs, because mockube may be installed elsewhere by then, else the folder. */
+export const placeOf = ({ name, folder }: Lab): string => (path.dirname(folder) === OWN ? name : folder);
+
+/** Finds a lab that has begun. Earlier versions stored the full path of mockube's labs. */
+export async function findAgain(place: string): Promise<Lab> {
+  const isGone = path.isAbsolute(place) && !(await stat(place).catch(() => undefined));
+  return findLab(isGone && path.basename(path.dirname(place)) === "labs" ? path.basename(place) : place);
+}
+
+/** mockube's labs in the order of the course: by level, then by their place, and short ones first. */
+export async function ownLabs(): Promise<readonly Lab[]> {
+  const labs = await Promise.all((await readdir(OWN)).sort().map((name) => readLab(path.join(OWN, name))));
+  const placeIn = ({ order = Number.MAX_SAFE_INTEGER }: Lab): number => order;
+  return labs.sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level) || placeIn(a) - placeIn(b) || a.minutes - b.minutes);
+}
+
+/** Makes the learner's folder, with the lab's files. */
+export async function layOut({ folder }: Lab, desk: string): Promise<void> {
+  await mkdir(desk);
+  const files = path.join(folder, "files");
+  if (await stat(files).catch(() => undefined)) await cp(files, desk, { recursive: true });
+}
+
+/** The texts in the wanted language, else in English, else in any language. */
+export function inLanguage({ words }: Lab, language: string): LabWords {
+  return words.get(language) ?? words.get("en") ?? ([...words.values()][0] as LabWords);
+}
+
+/** The texts of a step; undefined after the last step. */
+export const wordsAt = (lab: Lab, { language, step }: { readonly language: string; readonly step: number }): StepWords | undefined =>
+  inLanguage(lab, language).steps[step];

@@ -1,0 +1,78 @@
+/** Does `kubectl get WHAT -o json` without kubectl, because starting kubectl takes longer than the rest of a check. */
+import { kindNamed, type NamedKind } from "../../api/kinds/resource-name.js";
+import type { ClusterApi } from "../../cli/api.js";
+
+export type Got = { readonly object: unknown } | { readonly error: string };
+
+interface ServedKind extends NamedKind {
+  readonly kind: string;
+  readonly isNamespaced: boolean;
+}
+
+/** The objects that a check asks for. */
+export interface Wish {
+  readonly type: string;
+  readonly name?: string;
+  readonly namespace?: string;
+  readonly everywhere?: true;
+  readonly labels?: string;
+  readonly fields?: string;
+}
+
+const FLAGS: Readonly<Record<string, (value: string) => Partial<Wish>>> = {
+  "-n": (namespace) => ({ namespace }),
+  "--namespace": (namespace) => ({ namespace }),
+  "-l": (labels) => ({ labels }),
+  "--selector": (labels) => ({ labels }),
+  "--field-selector": (fields) => ({ fields }),
+};
+
+/** Undefined for arguments that only kubectl understands: several objects or types, quotes, other flags. */
+export function wishOf(text: string): Wish | undefined {
+  if (!/^[\w\s./=,:-]+$/.test(text)) return undefined;
+  const words = text.trim().split(/\s+/);
+  const [plain, wish]: [string[], Partial<Wish>] = [[], {}];
+  while (words.length > 0) {
+    const word = words.shift() as string;
+    const [flag, value] = /^(--[\w-]+)=(.+)$/.exec(word)?.slice(1) ?? [word];
+    if (word === "-A" || word === "--all-namespaces") Object.assign(wish, { everywhere: true });
+    else if (!word.startsWith("-")) plain.push(...word.split("/"));
+    else if (Object.hasOwn(FLAGS, flag)) Object.assign(wish, FLAGS[flag](value ?? words.shift() ?? ""));
+    else return undefined;
+  }
+  const [type, name] = plain;
+  return !type || plain.length > 2 || plain.some((part) => part === "" || part.includes(",")) ? undefined : { ...wish, type, ...(name ? { name } : {}) };
+}
+
+const DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
+
+/** All resources that can be listed, in the order in which kubectl searches them for a name. */
+async function served(api: ClusterApi): Promise<readonly ServedKind[]> {
+  const kinds: ServedKind[] = [];
+  for (const root of ["/api", "/apis"]) {
+    const { body } = await api.ask("GET", root, undefined, undefined, DISCOVERY);
+    for (const { metadata, versions } of body.items ?? [])
+      for (const { version, resources = [] } of versions)
+        for (const { resource, singularResource, shortNames, scope, responseKind } of resources)
+          kinds.push({
+            ...{ group: metadata?.name ?? "", version, resource, singular: singularResource, shortNames },
+            ...{ kind: responseKind.kind, isNamespaced: scope === "Namespaced" },
+          });
+  }
+  return kinds;
+}
+
+/** Undefined if kubectl has to be used. */
+export async function get(api: ClusterApi, text: string): Promise<Got | undefined> {
+  const wish = wishOf(text);
+  const kind = wish && kindNamed(await served(api), wish.type);
+  if (!kind) return undefined;
+  const apiVersion = kind.group ? `${kind.group}/${kind.version}` : kind.version;
+  const namespace = kind.isNamespaced && !wish.everywhere ? `/namespaces/${wish.namespace ?? api.namespace}` : "";
+  const place = `${kind.group ? "/apis" : "/api"}/${apiVersion}${namespace}/${kind.resource}`;
+  const selection = new URLSearchParams({ labelSelector: wish.labels ?? "", fieldSelector: wish.fields ?? "" });
+  const { code, body } = await api.ask("GET", wish.name ? `${place}/${wish.name}` : `${place}?${selection}`);
+  if (code !== 200) return { error: `Error from server (${body.reason}): ${body.message}` };
+  // as in kubectl's lists, each object has its kind and apiVersion
+  return { object: wish.name ? body : { ...body, items: body.items.map((item: object) => ({ apiVersion, kind: kind.kind, ...item })) } };
+}

@@ -1,0 +1,42 @@
+import { mkdir, writeFile } from "node:fs/promises";
+import path from "node:path";
+import { CliError } from "../../cli/errors.js";
+import { print } from "../../cli/print.js";
+
+/** The files of a new lab, which can be played at once and then edited. */
+const FILES: Readonly<Record<string, string>> = {
+  "lab.yaml": `level: beginner   # or intermediate, advanced
+minutes: 5
+steps:
+- before: |       # optional: commands that prepare the step
+    kubectl create namespace shop
+  checks:
+  - name: ready
+    get: deployment/web -n shop
+    holds: object.status.readyReplicas == 2
+  solution: |
+    kubectl create deployment web --image=nginx:1.27 --replicas=2 -n shop
+`,
+  "en.md": `# The title of the lab
+
+What it is about, and what people can do after it.
+
+## The title of the first step
+
+In the namespace \`shop\`, create a Deployment \`web\` with two replicas of \`nginx:1.27\`.
+
+### Hint
+\`kubectl create deployment --help\` shows how.
+### Missing: ready
+The Deployment \`web\` does not have two ready replicas.
+`,
+};
+
+export async function newLab(folder: string): Promise<void> {
+  await mkdir(folder).catch((error: NodeJS.ErrnoException) => {
+    throw error.code === "EEXIST" ? new CliError(`${folder} is there already`) : error;
+  });
+  await mkdir(path.join(folder, "files"));
+  for (const [name, text] of Object.entries(FILES)) await writeFile(path.join(folder, name), text);
+  print(`${folder} is a small lab. Change it, and play it with \`mockube lab test ${folder}\` and \`mockube lab start ${folder}\``);
+}

@@ -1,0 +1,101 @@
+/** The learner's progress, kept in the cluster itself: it survives a restart, and a snapshot restores it with the rest. */
+import type { KubeObject } from "../../api/kinds/object.js";
+import { type ClusterApi, requireSuccess } from "../../cli/api.js";
+import { CliError } from "../../cli/errors.js";
+import { type Lab, placeOf } from "./format.js";
+
+export interface Progress {
+  /** The lab's name, or its folder if it is not one of mockube's. */
+  readonly lab: string;
+  /** Counts from 0. After the last step it is the number of steps. */
+  readonly step: number;
+  /** The tasks of an exam that are prepared. */
+  readonly prepared: readonly number[];
+  /** When the step began last, in milliseconds since the epoch. */
+  readonly begun: number;
+  readonly hints: number;
+  readonly language: string;
+  /** The folder with the learner's files. */
+  readonly desk: string;
+  /** Milliseconds since the epoch. */
+  readonly started: number;
+  /** When the exam ended; 0 while it runs. */
+  readonly finished: number;
+  /** Its result, from then on. */
+  readonly score?: ExamScore;
+}
+
+/** For each task of an exam, the numbers of the checks that failed when it ended; undefined for a task that was not begun. */
+export type ExamScore = readonly (readonly number[] | undefined)[];
+
+const NOT_BEGUN = "-";
+const writtenScore = (score: ExamScore): string => score.map((failed) => failed?.join(",") ?? NOT_BEGUN).join(";");
+const readScore = (text: string): ExamScore =>
+  text.split(";").map((failed) => (failed === NOT_BEGUN ? undefined : failed.split(",").filter(Boolean).map(Number)));
+
+export const firstStep = (lab: Lab, desk: string, language: string): Progress => ({
+  lab: placeOf(lab),
+  step: 0,
+  prepared: [],
+  begun: Date.now(),
+  hints: 0,
+  language,
+  desk,
+  started: Date.now(),
+  finished: 0,
+});
+
+const PLACE = "/api/v1/namespaces/kube-system/configmaps";
+const NAME = "mockube-lab";
+const SNAPSHOT = "lab-step";
+/** More than any lab has. Learners can edit the ConfigMap, so its numbers must not size anything. */
+const MAX_STEPS = 1000;
+
+export async function progressOf(api: ClusterApi): Promise<Progress> {
+  const { code, body } = await api.ask("GET", `${PLACE}/${NAME}`);
+  if (code === 404) throw new CliError("no lab has begun in this cluster: see `mockube lab list`, and begin with `mockube lab start NAME`");
+  const { data } = await requireSuccess(Promise.resolve({ code, body }));
+  return {
+    lab: data.lab,
+    step: Number(data.step),
+    // earlier versions prepared the tasks in their order
+    prepared:
+      data.prepared === undefined
+        ? Array.from({ length: Math.min(Number(data.step) + 1, MAX_STEPS) }, (_, i) => i)
+        : data.prepared.split(",").filter(Boolean).map(Number),
+    begun: Number(data.begun),
+    hints: Number(data.hints),
+    language: data.language,
+    desk: data.desk,
+    started: Number(data.started),
+    finished: Number(data.finished),
+    ...(data.score === undefined ? {} : { score: readScore(data.score) }),
+  };
+}
+
+/** The step in the object that keeps the progress; undefined for all other objects. */
+export const stepIn = ({ metadata, data }: KubeObject): Pick<Progress, "step" | "begun"> | undefined =>
+  metadata.namespace === "kube-system" && metadata.name === NAME ? { step: Number(data?.step), begun: Number(data?.begun) } : undefined;
+
+export async function saveProgress(api: ClusterApi, { score, ...progress }: Progress): Promise<void> {
+  const data = Object.fromEntries(Object.entries(progress).map(([name, value]) => [name, String(value)]));
+  if (score) data.score = writtenScore(score);
+  const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: NAME }, data };
+  await requireSuccess(api.ask("PATCH", `${PLACE}/${NAME}?fieldManager=mockube-lab&force=true`, object, "application/apply-patch+yaml"));
+}
+
+/** Makes the snapshot to which `reset` returns. */
+export async function markStep(api: ClusterApi): Promise<void> {
+  await api.ask("DELETE", `/mockube/snapshots?name=${SNAPSHOT}`);
+  await requireSuccess(api.ask("POST", `/mockube/snapshots?name=${SNAPSHOT}`));
+}
+
+/** Whether that snapshot exists. It does not if the process was killed while the step began. */
+export async function isMarked(api: ClusterApi): Promise<boolean> {
+  const { snapshots } = await requireSuccess(api.ask("GET", "/mockube/snapshots"));
+  return snapshots.some(({ name }: { name: string }) => name === SNAPSHOT);
+}
+
+export async function backToStep(api: ClusterApi): Promise<void> {
+  await requireSuccess(api.ask("POST", `/mockube/snapshots/restore?name=${SNAPSHOT}`));
+}

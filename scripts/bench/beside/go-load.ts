@@ -1,0 +1,52 @@
+import { execFile, spawn } from "node:child_process";
+import { mkdtemp, rm } from "node:fs/promises";
+import os from "node:os";
+import path from "node:path";
+import { createInterface } from "node:readline";
+import { promisify } from "node:util";
+
+const exec = promisify(execFile);
+
+/** A figure of scripts/bench/go: a rate with latencies, or a duration. `cpuMs` is the servers' processor time for one request, list or delivery. */
+export interface GoFigure {
+  readonly perSecond?: number;
+  readonly ms?: number;
+  readonly p50?: number;
+  readonly p99?: number;
+  readonly cpuMs?: number;
+}
+export type GoFigures = Readonly<Record<string, GoFigure>>;
+
+/** The built load generator of scripts/bench/go. */
+export interface GoLoad {
+  /** Runs it with these flags; rejects with its error message. */
+  run(...flags: string[]): Promise<GoFigures>;
+  /** Measures the limit of the client itself, with a server that only repeats the answers of this cluster. */
+  ceiling(kubeconfig: string, flags: readonly string[]): Promise<GoFigures>;
+  remove(): Promise<void>;
+}
+
+/** Builds scripts/bench/go from the sources in `folder`. Needs Go; the first build gets the modules from Go's module proxy. */
+export async function buildGoLoad(folder: string): Promise<GoLoad> {
+  const home = await mkdtemp(path.join(os.tmpdir(), "mockube-bench-go-"));
+  const file = path.join(home, "bench");
+  await exec("go", ["build", "-o", file, "."], { cwd: folder });
+  const run = async (...flags: string[]): Promise<GoFigures> => JSON.parse((await exec(file, flags)).stdout) as GoFigures;
+  return {
+    run,
+    async ceiling(kubeconfig, flags) {
+      // it serves until its input ends
+      const server = spawn(file, ["--canned", "--kubeconfig", kubeconfig, ...flags], { stdio: ["pipe", "pipe", "inherit"] });
+      try {
+        const line = await new Promise<string>((resolve, reject) => {
+          createInterface({ input: server.stdout }).once("line", resolve);
+          server.once("exit", (code) => reject(new Error(`the server of canned answers ended with ${code}`)));
+        });
+        return await run("--url", (JSON.parse(line) as { url: string }).url, ...flags);
+      } finally {
+        server.stdin.end();
+      }
+    },
+    remove: () => rm(home, { recursive: true, force: true }),
+  };
+}

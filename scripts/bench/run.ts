@@ -1,0 +1,153 @@
+import { cpus } from "node:os";
+import { readKubeconfig } from "../../client/kubeconfig/server-access.js";
+import { BenchApi } from "./api.js";
+import { startCeiling } from "./ceiling-process.js";
+import { classroom } from "./measure/class.js";
+import { cold } from "./measure/cold.js";
+import { coldStart } from "./measure/cold-start.js";
+import { customObjects, manyDefinitions } from "./measure/definitions.js";
+import { gone } from "./measure/deployments.js";
+import { forks } from "./measure/forks.js";
+import { execs, logs } from "./measure/inside.js";
+import { idleWatches, large } from "./measure/large.js";
+import { betweenPods } from "./measure/network.js";
+import { page } from "./measure/page.js";
+import { policies } from "./measure/policies.js";
+import { requests } from "./measure/requests.js";
+import { scales } from "./measure/scale.js";
+import { growing, many } from "./measure/sets.js";
+import { soak } from "./measure/soak.js";
+import { corrected, memory, ordered, parallel } from "./measure/statefulset.js";
+import { terminals } from "./measure/terminals.js";
+import { tests } from "./measure/tests.js";
+import { watch } from "./measure/watch.js";
+import { cpuOf, rssOf, startServer } from "./server.js";
+import type { Bench, Figure, Measurement, BenchReport, BenchSettings } from "./types.js";
+
+/** In the order of the table. */
+export const MEASUREMENTS: readonly Measurement[] = [
+  coldStart,
+  memory,
+  corrected,
+  ordered,
+  parallel,
+  many,
+  growing,
+  gone,
+  cold,
+  requests,
+  policies,
+  watch,
+  idleWatches,
+  large,
+  soak,
+  scales,
+  manyDefinitions,
+  customObjects,
+  execs,
+  logs,
+  betweenPods,
+  forks,
+  tests,
+  classroom,
+  terminals,
+  page,
+];
+
+export interface RunOptions extends BenchSettings {
+  /** The path of the built cli/main.js, which is measured by default. */
+  readonly cli: string;
+  /** The path of the built ceiling.js; undefined: the ceiling is not measured. */
+  readonly ceiling: string | undefined;
+  /** The kubeconfig of another API server to measure. */
+  readonly target?: string;
+  /** The processes of that server, if they run on this machine, to measure their memory and processor time. */
+  readonly pid?: readonly number[];
+  /** The names of the measurements to run; default: all but the long ones. */
+  readonly only?: readonly string[];
+  /** Called when a measurement begins. */
+  onProgress?(name: string): void;
+}
+
+/** Runs the measurements one after the other. If one fails, its figure has no value but a note with the reason, and the others still run. */
+export async function run(options: RunOptions): Promise<BenchReport> {
+  const { runs, scale, workers, minutes, pods, target } = options;
+  const settings: BenchSettings = { runs, scale, workers, minutes, ...(pods ? { pods } : {}) };
+  const bench: Bench = {
+    ...settings,
+    withSubject: (work, nodes) => (target ? withTarget(target, options.pid, work) : withOwn(options.cli, nodes, work)),
+    coldStart: target ? undefined : () => once(options.cli),
+    start: target ? undefined : (nodes, folder) => startServer(options.cli, nodes, [], folder),
+    restarted: target ? undefined : (fill) => restarted(options.cli, fill),
+    ceiling: options.ceiling === undefined ? undefined : () => startCeiling(options.ceiling as string),
+  };
+  const figures: Figure[] = [];
+  for (const measurement of MEASUREMENTS) {
+    if (!(options.only?.includes(measurement.name) ?? !measurement.isLong)) continue;
+    options.onProgress?.(measurement.name);
+    try {
+      figures.push(...(await measurement.run(bench)));
+    } catch (error) {
+      figures.push({ name: measurement.name, unit: "ms", value: null, note: (error as Error).message });
+    }
+  }
+  return { target: target ?? "mockube", node: process.versions.node, cpus: cpus().length, settings, figures };
+}
+
+async function once(cli: string): Promise<number> {
+  const server = await startServer(cli);
+  await server.stop();
+  return server.startMs;
+}
+
+async function restarted(cli: string, fill: Parameters<NonNullable<Bench["restarted"]>>[0]): Promise<number> {
+  const first = await startServer(cli, 3, [], "keep");
+  const api = new BenchApi(first.access);
+  try {
+    await fill(api, () => rssOf(first.pid));
+  } finally {
+    api.close();
+    await first.stop();
+  }
+  const second = await startServer(cli, 3, [], first.state);
+  await second.stop();
+  return second.startMs;
+}
+
+const withOwn: (cli: string, nodes: number | undefined, work: Parameters<Bench["withSubject"]>[0]) => Promise<never> = async (cli, nodes, work) => {
+  const server = await startServer(cli, nodes);
+  const api = new BenchApi(server.access);
+  try {
+    return (await work({ api, rss: () => rssOf(server.pid), cpu: () => cpuOf(server.pid), state: server.state })) as never;
+  } finally {
+    api.close();
+    await server.stop();
+  }
+};
+
+async function sum(pids: readonly number[], measure: (pid: number) => Promise<number | undefined>): Promise<number | undefined> {
+  let total = 0;
+  for (const pid of pids) {
+    const one = await measure(pid);
+    if (one === undefined) return undefined;
+    total += one;
+  }
+  return total;
+}
+
+const withTarget: (file: string, pids: readonly number[] | undefined, work: Parameters<Bench["withSubject"]>[0]) => Promise<never> = async (
+  file,
+  pids,
+  work,
+) => {
+  const api = new BenchApi(await readKubeconfig(file));
+  try {
+    return (await work({
+      api,
+      rss: async () => pids && sum(pids, rssOf),
+      cpu: async () => pids && sum(pids, cpuOf),
+    })) as never;
+  } finally {
+    api.close();
+  }
+};

@@ -1,0 +1,46 @@
+import { LEVELS, type AuditLevel } from "./policy.js";
+import { type AuditRequest, AuditRecorder, type AuditSink } from "./recorder.js";
+
+/** The functions with which a request reports to the audit log. */
+export type RequestAudit = Pick<AuditRecorder, "by" | "as" | "authorized" | "annotate" | "brings" | "answers" | "started" | "ended" | "wants">;
+
+/** The current receivers of audit events, each with its own policy. Without receivers, nothing is recorded. */
+export class AuditBroadcaster {
+  private readonly sinks = new Set<AuditSink>();
+
+  /** `parent`: another audience that hears all events of this one. */
+  constructor(private readonly parent?: AuditBroadcaster) {}
+
+  get isEmpty(): boolean {
+    return this.sinks.size === 0 && this.parent?.isEmpty !== false;
+  }
+
+  /** Returns a function that removes the receiver. */
+  subscribe(sink: AuditSink): () => void {
+    this.sinks.add(sink);
+    return () => void this.sinks.delete(sink);
+  }
+
+  /** Begins the record of a request. Receivers that join later get none of its events. */
+  record(request: AuditRequest): RequestAudit {
+    const all = [...(this.parent?.sinks ?? []), ...this.sinks].map((sink) => new AuditRecorder(sink, request));
+    return all.length === 1 ? (all[0] as AuditRecorder) : combineRecorders(all);
+  }
+}
+
+function combineRecorders(all: readonly RequestAudit[]): RequestAudit {
+  const each = (tell: (one: RequestAudit) => void): void => {
+    for (const one of all) tell(one);
+  };
+  return {
+    wants: LEVELS[Math.max(...all.map((one) => LEVELS.indexOf(one.wants)))] as AuditLevel,
+    by: (user) => each((one) => one.by(user)),
+    as: (user, constraint) => each((one) => one.as(user, constraint)),
+    authorized: (allowed, reason) => each((one) => one.authorized(allowed, reason)),
+    annotate: (key, value, level) => each((one) => one.annotate(key, value, level)),
+    brings: (metadata, text) => each((one) => one.brings(metadata, text)),
+    answers: (status, text) => each((one) => one.answers(status, text)),
+    started: (code) => each((one) => one.started(code)),
+    ended: () => each((one) => one.ended()),
+  };
+}

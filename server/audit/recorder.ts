@@ -1,0 +1,201 @@
+import type { ObjectReference } from "../../api/kinds/schema/api/audit.v1.js";
+import type { Status as ResponseStatus } from "../../api/kinds/schema/api/meta.v1.js";
+import type { ResourceAttributes } from "../auth/authorizer.js";
+import type { Status } from "../errors.js";
+import type { UserInfo } from "../pipeline/types.js";
+import { microTime, sorted, type AuditRecord, toAuditUser, withoutManagedFields } from "./event.js";
+import { type AuditAttributes, LEVELS, type AuditLevel, type AuditStage, type RequestAuditConfig } from "./policy.js";
+
+/** Decides which events are recorded, and receives them. */
+export interface AuditSink {
+  evaluatePolicy(request: AuditAttributes): RequestAuditConfig;
+  emit(event: AuditRecord): void;
+  /** The receiver reads events later, so a request has only one event, which is updated while the request runs. */
+  readonly readsLazily?: boolean;
+  /** Milliseconds since the epoch, from the cluster's clock. */
+  now(): number;
+}
+
+/** The data of a request before authentication. */
+export interface AuditRequest {
+  readonly auditID: string;
+  readonly requestURI: string;
+  readonly sourceIPs: readonly string[];
+  readonly userAgent: string;
+  /** The attributes and the API version of the request; without a user when it was refused before authentication. */
+  about(user: UserInfo | undefined): { readonly attributes: AuditAttributes; readonly version: string };
+}
+
+const LONG_RUNNING_VERBS = new Set(["watch", "proxy"]);
+const LONG_RUNNING_SUBRESOURCES = new Set(["attach", "exec", "proxy", "log", "portforward"]);
+
+/**
+ * The audit events of one request. Its stages follow from the request: it arrives, its answer begins, its answer ends. Sources: apiserver pkg/endpoints/filters
+ * audit.go and authn_audit.go, pkg/audit request.go and context.go.
+ */
+export class AuditRecorder implements AuditRecord {
+  private readonly received: number;
+  private config: RequestAuditConfig | undefined;
+  private known: UserInfo | undefined;
+  private verb = "";
+  private objectRef: ObjectReference | undefined;
+  private isLongRunning = false;
+  private impersonated: { readonly user: UserInfo; readonly constraint: string } | undefined;
+  private status: ResponseStatus | undefined;
+  requestObject: string | undefined;
+  responseObject: string | undefined;
+  private readonly annotations: Record<string, string> = {};
+  private state: "open" | "started" | "ended" = "open";
+  stage: AuditStage = "RequestReceived";
+  private staged = 0;
+
+  constructor(
+    private readonly sink: AuditSink,
+    private readonly auditRequest: AuditRequest,
+  ) {
+    this.received = sink.now();
+  }
+
+  /** The user is authenticated. */
+  by(user: UserInfo): void {
+    this.evaluatePolicy(user);
+    this.known = user;
+    this.emit("RequestReceived", this.received);
+  }
+
+  /** The user impersonates another one. */
+  as(user: UserInfo, constraint: string): void {
+    this.impersonated = { user, constraint };
+  }
+
+  authorized(allowed: boolean, reason: string): void {
+    this.annotate("authorization.k8s.io/decision", allowed ? "allow" : "forbid");
+    this.annotate("authorization.k8s.io/reason", reason);
+  }
+
+  /** `level`: the lowest level whose events have the annotation. */
+  annotate(key: string, value: string, level?: AuditLevel): void {
+    if (this.state !== "ended" && (!level || this.isLevelEnabled(level))) this.annotations[key] = value;
+  }
+
+  /** The decoded object in the request's body. Its metadata fills in what the path leaves open; `text` is called only if the level includes the object. */
+  brings(metadata: { readonly [key in "namespace" | "name" | "uid" | "resourceVersion"]?: string } | undefined, text: () => string | undefined): void {
+    if (this.state === "ended") return;
+    const ref = this.objectRef;
+    if (ref && metadata) {
+      const { namespace, name, uid, resourceVersion } = metadata;
+      const filled = { namespace: ref.namespace || namespace, name: ref.name || name, uid, resourceVersion };
+      this.objectRef = { ...ref, ...filled };
+    }
+    if (this.isLevelEnabled("Request")) this.requestObject = this.omitFields(text());
+  }
+
+  /** The answer is an API object. If it is a Status, its short fields are recorded at every level. */
+  answers(status: Status | undefined, text: () => string): void {
+    if (this.state === "ended") return;
+    if (status) {
+      const { status: result, message, reason, details, code } = status;
+      this.status = { metadata: {}, status: result, message, reason, details, code } as ResponseStatus;
+    }
+    if (this.isLevelEnabled("RequestResponse")) this.responseObject = this.omitFields(text());
+  }
+
+  /** The answer's headers are sent. A request that was refused before authentication has only one event. */
+  started(code: number): void {
+    if (this.state !== "open") return;
+    this.status = { ...(this.status ?? { metadata: {} }), code };
+    const isKnown = this.known !== undefined;
+    this.state = isKnown ? "started" : "ended";
+    if (!isKnown || this.isLongRunning) this.emit("ResponseStarted");
+    else this.ended();
+  }
+
+  /** The answer has ended, or the client has disconnected. */
+  ended(): void {
+    if (this.state === "open") {
+      this.status = { metadata: {}, status: "Success", message: "Connection closed early" };
+      this.started(200);
+    }
+    if (this.state === "ended") return;
+    this.state = "ended";
+    this.emit("ResponseComplete");
+  }
+
+  private evaluatePolicy(user: UserInfo | undefined): RequestAuditConfig {
+    const { attributes, version } = this.auditRequest.about(user);
+    this.verb = attributes.verb;
+    if (!("path" in attributes)) {
+      const { resource, namespace, name, group, subresource } = attributes as ResourceAttributes;
+      this.objectRef = {
+        resource: resource || undefined,
+        namespace: namespace || undefined,
+        name: name || undefined,
+        uid: undefined,
+        apiGroup: group || undefined,
+        apiVersion: version || undefined,
+        resourceVersion: undefined,
+        subresource: subresource || undefined,
+      };
+      this.isLongRunning = LONG_RUNNING_VERBS.has(this.verb) || LONG_RUNNING_SUBRESOURCES.has(subresource);
+    }
+    this.config = this.sink.evaluatePolicy(attributes);
+    return this.config;
+  }
+
+  /** The level at which the request is recorded. */
+  get wants(): AuditLevel {
+    return (this.config ?? this.evaluatePolicy(undefined)).level;
+  }
+
+  private isLevelEnabled(level: AuditLevel): boolean {
+    return LEVELS.indexOf(this.wants) >= LEVELS.indexOf(level);
+  }
+
+  private omitFields(text: string | undefined): string | undefined {
+    return text !== undefined && this.config?.omitManagedFields ? withoutManagedFields(text) : text;
+  }
+
+  private emit(stage: AuditStage, at = this.sink.now()): void {
+    const config = this.config ?? this.evaluatePolicy(undefined);
+    if (config.level === "None" || config.omitStages.includes(stage)) return;
+    this.stage = stage;
+    this.staged = at;
+    this.sink.emit(this.sink.readsLazily ? this : this.snapshot);
+  }
+
+  /** A copy of the event in its current state. */
+  private get snapshot(): AuditRecord {
+    const { stage, head, requestObject, responseObject, tail } = this;
+    return { stage, head, requestObject, responseObject, tail };
+  }
+
+  get head(): AuditRecord["head"] {
+    const { auditRequest, impersonated } = this;
+    const { constraint } = impersonated ?? {};
+    return {
+      kind: "Event",
+      apiVersion: "audit.k8s.io/v1",
+      level: (this.config ?? this.evaluatePolicy(undefined)).level,
+      auditID: auditRequest.auditID,
+      stage: this.stage,
+      requestURI: auditRequest.requestURI,
+      verb: this.verb,
+      user: this.known ? toAuditUser(this.known) : {},
+      impersonatedUser: impersonated && toAuditUser(impersonated.user),
+      authenticationMetadata: constraint ? { impersonationConstraint: constraint } : undefined,
+      sourceIPs: auditRequest.sourceIPs.length ? [...auditRequest.sourceIPs] : undefined,
+      userAgent: auditRequest.userAgent || undefined,
+      objectRef: this.objectRef,
+      responseStatus: this.status,
+    };
+  }
+
+  get tail(): AuditRecord["tail"] {
+    const { annotations } = this;
+    return {
+      requestReceivedTimestamp: microTime(this.received),
+      stageTimestamp: microTime(this.staged),
+      annotations: Object.keys(annotations).length ? sorted(annotations) : undefined,
+    };
+  }
+}

@@ -1,0 +1,101 @@
+/** Authenticates users by the client certificate of their connection. Source: apiserver pkg/authentication/request/x509. */
+import { createHash, X509Certificate } from "node:crypto";
+import type { Socket } from "node:net";
+import { type Certificate, readCertificate } from "../../api/kinds/certificates/certificate.js";
+import { CLIENT_AUTH, verifyChain } from "../../api/kinds/certificates/chain.js";
+import { DerError } from "../../api/kinds/certificates/der.js";
+import { pemBlocks } from "../../api/kinds/certificates/pem.js";
+import { subjectOf } from "../../api/kinds/certificates/subject.js";
+import { getPeerCertificates } from "../http/tls.js";
+import type { UserInfo } from "../pipeline/types.js";
+import { InvalidCredentialsError, type RequestAuthenticator } from "./authenticator.js";
+
+/** The authorities whose certificates are accepted. */
+export interface ClientCaBundle {
+  readonly certificates: readonly Certificate[];
+  /** The same as PEM, for TLS. */
+  readonly pem: string;
+}
+
+/** Reads authorities from PEM. Throws when there are none, or when one cannot be read. */
+export function readAuthorities(text: string): ClientCaBundle {
+  const blocks = pemBlocks(Buffer.from(text).toString("base64")).filter(({ type, hasHeaders }) => type === "CERTIFICATE" && !hasHeaders);
+  if (blocks.length === 0) throw new Error("data does not contain any valid RSA or ECDSA certificates");
+  const certificates = blocks.map(({ bytes }) => new X509Certificate(bytes));
+  return { certificates: certificates.map(readCertificate), pem: certificates.map(String).join("") };
+}
+
+/** The client certificate of a connection, the intermediate ones, and the cached result. */
+interface ClientCertificate {
+  readonly certificate: Certificate;
+  readonly others: readonly Certificate[];
+  known?: CertificateVerification;
+}
+
+/** A result that is valid for the same authorities and for a period of time. */
+interface CertificateVerification {
+  readonly user?: UserInfo;
+  /** Why the certificate is invalid. */
+  readonly fault?: string;
+  readonly authorities: ClientCaBundle;
+  readonly from: number;
+  readonly until: number;
+}
+
+/** How long a refusal is cached. */
+const FAILURE_CACHE_MS = 1000;
+
+/**
+ * Authenticates users by the certificate of their connection. `authorities` returns the same object until they change, `now` is in milliseconds since the
+ * epoch.
+ */
+export function clientCertificateAuthenticator(authorities: () => ClientCaBundle, now: () => number): RequestAuthenticator {
+  const connections = new WeakMap<Socket, ClientCertificate>();
+  return ({ socket }) => {
+    const certificates = getPeerCertificates(socket);
+    if (!certificates) return undefined;
+    let shown = connections.get(socket);
+    if (!shown) {
+      shown = read(certificates);
+      connections.set(socket, shown);
+    }
+    const [time, current] = [now(), authorities()];
+    let { known } = shown;
+    if (known?.authorities !== current || time < known.from || known.until < time) {
+      known = verifyClientCertificate(shown, current, time);
+      shown.known = known;
+    }
+    if (known.fault !== undefined) throw new InvalidCredentialsError(known.fault);
+    return known.user;
+  };
+}
+
+function verifyClientCertificate({ certificate, others }: ClientCertificate, authorities: ClientCaBundle, now: number): CertificateVerification {
+  const verdict = verifyChain({ certificate, others, authorities: authorities.certificates, purpose: CLIENT_AUTH, now });
+  // a certificate can become valid later
+  if ("fault" in verdict) return { fault: verdict.fault, authorities, from: now, until: now + FAILURE_CACHE_MS };
+  const { chain } = verdict;
+  const [from, until] = [Math.max(...chain.map(({ notBefore }) => notBefore)), Math.min(...chain.map(({ notAfter }) => notAfter))];
+  return { user: userFromCertificate(certificate), authorities, from, until };
+}
+
+const UID = "1.3.6.1.4.1.57683.2";
+
+/** The user in a certificate; undefined without a common name. Source: CommonNameUserConversion. */
+export function userFromCertificate({ raw, attributes }: Certificate): UserInfo | undefined {
+  const { commonName, organization } = subjectOf(attributes);
+  if (commonName === "") return undefined;
+  const uids = attributes.get(UID) ?? [];
+  if (uids.length > 1) throw new InvalidCredentialsError(`expected 1 UID, but found multiple: [${uids.join(" ")}]`);
+  if (uids[0] === "") throw new InvalidCredentialsError("UID cannot be an empty string");
+  const id = createHash("sha256").update(raw).digest("hex");
+  return { name: commonName, uid: uids[0], groups: organization, extra: { "authentication.kubernetes.io/credential-id": [`X509SHA256=${id}`] } };
+}
+
+function read([certificate, ...others]: readonly X509Certificate[]): ClientCertificate {
+  try {
+    return { certificate: readCertificate(certificate as X509Certificate), others: others.map(readCertificate) };
+  } catch (error) {
+    throw error instanceof DerError ? new InvalidCredentialsError(error.message) : error;
+  }
+}

@@ -1,0 +1,35 @@
+import { textOfFile } from "../../api/kinds/text.js";
+import type { UserInfo } from "../pipeline/types.js";
+
+/** One field of CSV, and the separator after it. */
+const FIELD = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r\n?|\n|$)/y;
+
+/**
+ * The users in a file for `--token-auth-file`: `token,user,uid,"group1,group2"`. Throws errors with upstream's text.
+ * Source: apiserver pkg/authentication/token/tokenfile NewCSV.
+ */
+export function readTokenFile(content: string | Uint8Array, file: string): Map<string, UserInfo> {
+  const text = typeof content === "string" ? content : textOfFile(content, file);
+  const tokens = new Map<string, UserInfo>();
+  for (const record of records(text, file)) {
+    if (record.length < 3) throw new Error(`token file '${file}' must have at least 3 columns (token, user name, user uid), found ${record.length}`);
+    const [token, name, uid, groups] = record;
+    if (token) tokens.set(token, { name, uid, groups: groups === undefined ? [] : groups.split(",") });
+  }
+  return tokens;
+}
+
+/** Empty lines are skipped. */
+function* records(text: string, file: string): Generator<readonly string[]> {
+  let record: string[] = [];
+  FIELD.lastIndex = 0;
+  while (FIELD.lastIndex < text.length || record.length > 0) {
+    const match = FIELD.exec(text);
+    if (!match) throw new Error(`token file '${file}' is no CSV: a quote where none can be`);
+    const [, quoted, plain = "", end] = match;
+    record.push(quoted?.replaceAll('""', '"') ?? plain);
+    if (end === ",") continue;
+    if (record.length > 1 || record[0] !== "" || quoted !== undefined) yield record;
+    record = [];
+  }
+}

@@ -1,0 +1,16 @@
+import { configMap } from "../../api/kinds/core/configmap/index.js";
+import { storageKey } from "../../api/kinds/kind.js";
+import { seed, seedManager, seedMetadata } from "../pipeline/seed.js";
+import type { Services } from "../pipeline/types.js";
+
+const NAME = "kube-apiserver-legacy-service-account-token-tracking";
+
+/** Records the day since which the use of tokens in Secrets is tracked: the cluster's first day. Source: pkg/controlplane/controller/legacytokentracking. */
+export async function ensureLegacyTokenTracking(services: Services): Promise<void> {
+  const namespace = "kube-system";
+  const managedFields = [seedManager(services, "kube-apiserver", "v1", ["f:data .", "f:data f:since"])];
+  await seed(services, storageKey(configMap, namespace, NAME), {
+    metadata: seedMetadata(services, NAME, { namespace, managedFields }),
+    data: { since: new Date(services.now()).toISOString().slice(0, 10) },
+  });
+}

@@ -1,0 +1,68 @@
+/** Answers in protobuf: objects, lists and watch events. The message of each object is made once. */
+import { apiVersionOf, type Kind } from "../../../api/kinds/kind.js";
+import { gvkType, hasProtobuf, structFact } from "../../../api/kinds/schema/index.js";
+import type { KindSchema } from "../../../api/kinds/schema/schema.js";
+import type { KeyValue } from "../../../storage/store.js";
+import type { ListFrame } from "../encode.js";
+import { listEnvelope, listItem, wrap, wrappedLength } from "./envelope.js";
+import { encodeMessage, measureMessage } from "./members.js";
+
+const META = "io.k8s.apimachinery.pkg.apis.meta";
+const LIST_META = `${META}.v1.ListMeta`;
+
+/** Parses a stored object, unless it is parsed already. */
+type EntryDecoder = (entry: KeyValue, kind: Kind) => object;
+
+/** Messages of stored objects, as long as the entry exists: lists and watches of the same object share one. */
+const messages = new WeakMap<KeyValue, { readonly schema: KindSchema; readonly bytes: Buffer }>();
+
+function entryMessage(entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer {
+  const { schema } = kind;
+  const known = messages.get(entry);
+  if (known?.schema === schema) return known.bytes;
+  const bytes = encodeMessage(schema.name, decodeEntry(entry, kind), true);
+  messages.set(entry, { schema, bytes });
+  return bytes;
+}
+
+/** The struct for an apiVersion and kind; undefined when there is no protobuf form (Table, a custom resource). */
+function findStructName(apiVersion: string, kind: string): string | undefined {
+  const [group, version] = apiVersion.includes("/") ? (apiVersion.split("/") as [string, string]) : ["", apiVersion];
+  if (group === "meta.k8s.io" && kind === "PartialObjectMetadata") return `${META}.v1.PartialObjectMetadata`;
+  // discovery documents of the legacy API have no version. Source: discovery stripVersionEncoder
+  const name = group === "meta.k8s.io" ? `${META}.${version}.${kind}` : gvkType(group, version || "v1", kind);
+  return name && structFact(name)?.proto ? name : undefined;
+}
+
+/**
+ * An object in its envelope. `object` is canonical JSON with kind and apiVersion, which select the schema when `schema` is absent.
+ * undefined when the object has no protobuf form.
+ */
+export function encodeProtobuf(object: { readonly kind?: string; readonly apiVersion?: string }, schema?: KindSchema): Buffer | undefined {
+  const { apiVersion = "", kind = "" } = object;
+  const struct = schema && hasProtobuf(schema) ? schema.name : findStructName(apiVersion, kind);
+  return struct ? wrap(apiVersion, kind, encodeMessage(struct, object)) : undefined;
+}
+
+/** The length of `encodeProtobuf`, without the bytes. Members of the object must not be modified afterwards. */
+export function measureProtobuf(object: { readonly kind?: string; readonly apiVersion?: string }, schema: KindSchema): number | undefined {
+  const { apiVersion = "", kind = "" } = object;
+  const struct = hasProtobuf(schema) ? schema.name : findStructName(apiVersion, kind);
+  return struct ? wrappedLength(apiVersion, kind, measureMessage(struct, object)) : undefined;
+}
+
+/** A stored object in its envelope. */
+export const encodeEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer =>
+  wrap(apiVersionOf(kind), kind.kind, entryMessage(entry, kind, decodeEntry));
+
+/** Makes the message of an entry in advance, so that a list can be built quickly. */
+export const prepareEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): void => void entryMessage(entry, kind, decodeEntry);
+
+/** A list of stored objects: the bytes around the items, and those of each item; `metadata` is the ListMeta. */
+export function encodeList(kind: Kind, metadata: object, entries: readonly KeyValue[], decodeEntry: EntryDecoder): ListFrame & { item(entry: KeyValue): Buffer } {
+  const messages = entries.map((entry) => entryMessage(entry, kind, decodeEntry));
+  const frame = listEnvelope(apiVersionOf(kind), kind.listKind ?? `${kind.kind}List`, encodeMessage(LIST_META, metadata), messages);
+  return { ...frame, item: (entry) => listItem(entryMessage(entry, kind, decodeEntry)) };
+}
+
+export { watchFrame } from "./envelope.js";

@@ -1,0 +1,62 @@
+import { quote } from "../../api/machinery/field.js";
+import { DecodeError } from "./errors.js";
+
+/** Go's UnmarshalTypeError before its context is known. */
+export interface TypeMismatch {
+  /** `string`, `number 1.5`, `object` … */
+  readonly value: string;
+  /** The expected Go type. */
+  readonly type: string;
+  readonly field: readonly string[];
+}
+
+/** Go collects no more findings than this. */
+const MAX_STRICT = 100;
+
+/**
+ * The position and the findings of a decoding. There are two paths, as in Go: strict findings contain list indexes and map keys, type errors only struct fields
+ * (embedded structs included) and the struct that has the field.
+ */
+export class DecodeTracker {
+  readonly strict: string[] = [];
+  readonly #seen = new Set<string>();
+  path = "";
+  struct = "";
+  fields: readonly string[] = [];
+  /** The first type error; decoding continues after it, because a failing unmarshaller further on takes precedence. */
+  error: { message: string; mismatch?: TypeMismatch } | undefined;
+
+  key(name: string): string {
+    return this.path ? `${this.path}.${name}` : name;
+  }
+
+  addStrictError(what: "unknown field" | "duplicate field", name: string): void {
+    if (this.strict.length >= MAX_STRICT) return;
+    const text = `${what} ${quote(this.key(name))}`;
+    if (this.#seen.has(text)) return;
+    this.#seen.add(text);
+    this.strict.push(text);
+  }
+
+  #text(mismatch: TypeMismatch): string {
+    const field = [...this.fields, ...mismatch.field].join(".");
+    const target = this.struct || field ? `struct field ${this.struct}.${field}` : "value";
+    return `json: cannot unmarshal ${mismatch.value} into Go ${target} of type ${mismatch.type}`;
+  }
+
+  /** Records a value of the wrong type, if it is the first. */
+  mismatch(value: string, type: string): void {
+    const mismatch = { value, type, field: this.fields };
+    this.error ??= { message: this.#text({ value, type, field: [] }), mismatch };
+  }
+
+  /** Records another error after which Go continues. */
+  note(message: string): void {
+    this.error ??= { message };
+  }
+
+  /** A type's own unmarshaller failed: Go stops at once. */
+  abort(failure: string | TypeMismatch): never {
+    throw new DecodeError(typeof failure === "string" ? failure : this.#text(failure));
+  }
+}

@@ -1,0 +1,129 @@
+/** Where the audit log meets HTTP. */
+import { randomUUID } from "node:crypto";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { isIP, type Socket } from "node:net";
+import type { FastifyReply, FastifyRequest } from "fastify";
+import { compact } from "../../api/machinery/exact.js";
+import { escaped, goJson } from "../../api/machinery/go-json.js";
+import type { Kind } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { schemaOfKind } from "../../api/kinds/schema/index.js";
+import type { AuditBroadcaster, RequestAudit } from "../audit/broadcaster.js";
+import type { AuditRequest } from "../audit/recorder.js";
+import { getAuthorizerAttributes } from "../auth/attributes.js";
+import type { UserInfo } from "../pipeline/types.js";
+import { withSortedKeys } from "../codec/custom.js";
+import { canonicalize, copyToEdit } from "../pipeline/objects.js";
+import { parseQuery } from "./query.js";
+import { parsePath } from "./request-info.js";
+
+declare module "fastify" {
+  interface FastifyRequest {
+    /** What the audit log hears of this request; undefined where there is none. */
+    audit: RequestAudit | undefined;
+  }
+}
+
+/** The client may say what a request is called. Source: endpoints/filters audit_init.go. */
+export const auditId = ({ headers }: FastifyRequest): string => (headers["audit-id"] as string | undefined) || randomUUID();
+
+/** Node reads the bytes of headers as Latin 1. */
+const utf8 = (header: string): string => (/[\x80-\xff]/.test(header) ? Buffer.from(header, "latin1").toString("utf8") : header);
+
+/** Source: audit.LogRequestMetadata. */
+const MAX_USER_AGENT_LENGTH = 1024;
+
+export function startAudit(auditLog: Pick<AuditBroadcaster, "record">, auditID: string, request: FastifyRequest, reply: FastifyReply): RequestAudit {
+  const { url, method, headers, raw } = request;
+  const agent = utf8(headers["user-agent"] ?? "");
+  const auditRequest: AuditRequest = {
+    auditID,
+    requestURI: url,
+    userAgent: agent.length > MAX_USER_AGENT_LENGTH ? `${agent.slice(0, MAX_USER_AGENT_LENGTH)}...TRUNCATED` : agent,
+    sourceIPs: sourceIPs(raw),
+    about: (user) => about(user, method, url),
+  };
+  const recording = auditLog.record(auditRequest);
+  auditResponse(reply.raw, recording);
+  return recording;
+}
+
+function about(user: UserInfo | undefined, method: string, url: string): ReturnType<AuditRequest["about"]> {
+  const at = url.indexOf("?");
+  const pathname = at < 0 ? url : url.slice(0, at);
+  const parsed = parsePath(pathname);
+  const attributes = getAuthorizerAttributes(user as UserInfo, method, pathname, parsed, parseQuery(at < 0 ? "" : url.slice(at + 1)));
+  return { attributes, version: parsed.type === "resource" ? parsed.path.version : "" };
+}
+
+/** Records when the response starts and ends, whichever handler writes it. */
+function auditResponse(response: ServerResponse, recording: RequestAudit): void {
+  const { writeHead, detachSocket, end } = response;
+  const ended = (): void => recording.ended();
+  response.writeHead = (code: number, ...rest: never[]) => {
+    recording.started(code);
+    return writeHead.call(response, code, ...rest);
+  };
+  response.end = ((...rest: Parameters<typeof end>) => {
+    end.apply(response, rest);
+    ended();
+    return response;
+  }) as typeof end;
+  response.once("close", ended);
+  // another protocol takes the connection over; Node itself does this too, when an answer has left
+  response.detachSocket = (socket: Socket) => {
+    if (!response.headersSent) {
+      recording.started(101);
+      socket.once("close", ended);
+    }
+    detachSocket.call(response, socket);
+  };
+}
+
+/** Source: apimachinery pkg/util/net SourceIPs. */
+function sourceIPs({ headers, socket }: IncomingMessage): string[] {
+  const forwarded = headers["x-forwarded-for"];
+  const real = headers["x-real-ip"] as string | undefined;
+  const ips = forwarded
+    ? String(forwarded)
+        .split(",")
+        .map((part) => part.trim())
+        .filter(isIP)
+    : [];
+  if (real && isIP(real) && !ips.includes(real)) ips.push(real);
+  const remote = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, "");
+  if (remote && remote !== ips.at(-1)) ips.push(remote);
+  return ips;
+}
+
+/** Tells the audit log the object in a request's body, with its defaults. Source: audit.LogRequestObject. */
+export function auditObject(request: FastifyRequest, kind: Kind, object: KubeObject): KubeObject {
+  request.audit?.brings(object.metadata, () => {
+    const given = copyToEdit(object);
+    kind.defaults?.(given);
+    const shown = canonicalize({ ...kind, schema: schemaOfKind(kind.group, kind.version, kind.kind) ?? kind.schema }, given);
+    return goJson(kind.schema.builtIn ? shown : withSortedKeys(shown));
+  });
+  return object;
+}
+
+const INTERNAL_OPTIONS = { kind: "DeleteOptions", apiVersion: "meta.k8s.io/__internal" };
+
+/** Tells the audit log the options in the body of a DELETE, which upstream reads into its internal type. */
+export function auditOptions<T extends object | undefined>(request: FastifyRequest, options: T): T {
+  if (options) request.audit?.brings(undefined, () => goJson({ ...INTERNAL_OPTIONS, ...options, ...INTERNAL_OPTIONS }));
+  return options;
+}
+
+/** Tells the audit log a patch, as it came if it is JSON. Upstream loses the whole event of any other patch; here YAML is told as JSON. */
+export function auditPatch(request: FastifyRequest, read: unknown): void {
+  request.audit?.brings(undefined, () => {
+    const text = (request.body as Buffer | undefined)?.toString("utf8") ?? "";
+    try {
+      JSON.parse(text);
+      return escaped(compact(text));
+    } catch {
+      return Buffer.isBuffer(read) ? undefined : goJson(read);
+    }
+  });
+}

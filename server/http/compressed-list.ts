@@ -1,0 +1,119 @@
+/**
+ * Long lists, compressed. The items are divided into groups; each group is compressed once, and kept as long as its entries exist. When a client lists again
+ * after a few writes, only the changed groups are compressed.
+ */
+
+import { Readable } from "node:stream";
+import type { KeyValue } from "../../storage/store.js";
+import type { ListFrame } from "../codec/encode.js";
+import { joinGzipParts, type GzipPart, compressPart, storedPart } from "./gzip-parts.js";
+import { forEachYielding } from "../cooperative-tasks.js";
+
+/** The parts of a list before they are joined. */
+export interface ListParts extends ListFrame {
+  /** The key of the compressed groups: the form of the items. */
+  readonly form: string;
+  readonly entries: readonly KeyValue[];
+  /** The bytes of an item. */
+  item(entry: KeyValue): Buffer;
+}
+
+/** The items' bytes with the separators. */
+const encodeItems = ({ separator, item }: ListParts, entries: readonly KeyValue[]): Buffer[] =>
+  separator.length === 0 ? entries.map(item) : entries.flatMap((entry, i) => (i > 0 ? [separator, item(entry)] : [item(entry)]));
+
+/** The whole list, uncompressed. */
+export const joinList = (list: ListParts): Buffer => Buffer.concat([list.head, ...encodeItems(list, list.entries), list.tail]);
+
+/** Each piece waits for a turn of the event loop, and these are long in a busy cluster. */
+const CHUNK_BYTES = 512 * 1024;
+
+/** The same as a stream, for long lists: while a slow client reads, no copy of the list is kept. */
+export const streamList = (list: ListParts): Readable => Readable.from(listChunks(list));
+
+function* listChunks({ head, separator, tail, entries, item }: ListParts): Iterable<Buffer> {
+  const parts = [head];
+  let length = 0;
+  for (const [i, entry] of entries.entries()) {
+    if (length >= CHUNK_BYTES) {
+      length = 0;
+      yield Buffer.concat(parts.splice(0));
+    }
+    const bytes = item(entry);
+    if (i > 0) parts.push(separator);
+    parts.push(bytes);
+    length += bytes.length;
+  }
+  yield Buffer.concat([...parts.splice(0), tail]);
+}
+
+/** Whether the list is longer than this; it stops counting as soon as it knows. */
+export function exceedsSize(list: ListParts, bytes: number): boolean {
+  let length = list.head.length + list.tail.length;
+  for (const entry of list.entries) {
+    length += list.item(entry).length + list.separator.length;
+    if (length > bytes) return true;
+  }
+  return false;
+}
+
+interface CompressedEntries {
+  readonly entries: readonly KeyValue[];
+  readonly part: Promise<GzipPart>;
+}
+
+/** By the first entry of a group. */
+const groups = new WeakMap<KeyValue, Map<string, CompressedEntries>>();
+
+/** A group ends at a key whose hash has this many zeros at its end, so that an added or removed item changes no other group; or when the group is long. */
+const MASK = 63;
+const MAX_ITEMS = 256;
+
+function endsGroup({ key }: KeyValue): boolean {
+  let hash = 0;
+  for (let i = Math.max(0, key.length - 12); i < key.length; i++) hash = (Math.imul(hash, 31) + key.charCodeAt(i)) | 0;
+  // neighbouring keys differ in few characters, so the difference must affect all bits (the last step of murmur3)
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
+  return ((hash ^ (hash >>> 16)) & MASK) === 0;
+}
+
+/** The list as one gzip stream. */
+export async function compressList(list: ListParts): Promise<Buffer> {
+  const pending: Promise<GzipPart>[] = [];
+  const { entries } = list;
+  await forEachYielding(splitIntoGroups(entries), (group) => void pending.push(compressGroup(list, group)));
+  const separator = storedPart(list.separator);
+  const parts: GzipPart[] = [storedPart(list.head)];
+  for (const [i, part] of (await Promise.all(pending)).entries()) {
+    if (i > 0 && list.separator.length > 0) parts.push(separator);
+    parts.push(part);
+  }
+  parts.push(storedPart(list.tail, true));
+  return joinGzipParts(parts);
+}
+
+function* splitIntoGroups(entries: readonly KeyValue[]): Iterable<readonly KeyValue[]> {
+  for (let start = 0; start < entries.length; ) {
+    let end = start + 1;
+    while (end < entries.length && end - start < MAX_ITEMS && !endsGroup(entries[end - 1] as KeyValue)) end++;
+    yield entries.slice(start, end);
+    start = end;
+  }
+}
+
+function compressGroup(list: ListParts, entries: readonly KeyValue[]): Promise<GzipPart> {
+  const first = entries[0] as KeyValue;
+  let forms = groups.get(first);
+  if (!forms) {
+    forms = new Map();
+    groups.set(first, forms);
+  }
+  const known = forms.get(list.form);
+  if (known && known.entries.length === entries.length && known.entries.every((entry, i) => entry === entries[i])) return known.part;
+  const part = compressPart(Buffer.concat(encodeItems(list, entries)));
+  forms.set(list.form, { entries, part });
+  // a part that could not be compressed is tried again
+  part.catch(() => forms.delete(list.form));
+  return part;
+}

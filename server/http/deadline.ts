@@ -1,0 +1,25 @@
+/** How long a client waits for a write that depends on webhooks or other servers. */
+import { parseDuration } from "../../api/kinds/time.js";
+import { ApiError, type Status, timeout } from "../errors.js";
+import type { RequestDeadline } from "../pipeline/types.js";
+
+/** Source: handlers.requestTimeoutUpperBound. */
+const MAX_TIMEOUT_MS = 34_000;
+
+/** Such an answer has no Content-Type. Source: apiserver pkg/server/filters/timeout.go. */
+const TIMEOUT_STATUS = {
+  metadata: {},
+  status: "Failure",
+  message: "Timeout: request did not complete within the allotted timeout",
+  reason: "Timeout",
+  details: {},
+  code: 504,
+} as unknown as Status;
+
+/** The parameter `timeout` is valid already; 0 means none. */
+export function getRequestDeadline(query: URLSearchParams): RequestDeadline {
+  const given = query.get("timeout");
+  const ms = (given && parseDuration(given)) || Number.POSITIVE_INFINITY;
+  if (ms < MAX_TIMEOUT_MS) return { until: performance.now() + ms, over: () => new ApiError(TIMEOUT_STATUS) };
+  return { until: performance.now() + MAX_TIMEOUT_MS, over: () => timeout("request did not complete within requested timeout - context deadline exceeded") };
+}

@@ -1,0 +1,202 @@
+/** What faults do to requests over HTTP. */
+import type { Socket } from "node:net";
+import type { FastifyReply, FastifyRequest } from "fastify";
+import type { Kind } from "../../api/kinds/kind.js";
+import { getAuthorizerAttributes } from "../auth/attributes.js";
+import type { ResourceAttributes } from "../auth/authorizer.js";
+import { parseDelay, type ErrorFault } from "../faults/options.js";
+import { createFaultError } from "../faults/errors.js";
+import { type ChosenHit, describeHit, FAULT_ANNOTATION, type FaultTarget, type OpenWatch, type RequestFaults } from "../faults/requests.js";
+import { createStaleStore } from "../faults/stale.js";
+import type { RequestContext } from "../pipeline/types.js";
+import { auditObject } from "./audit.js";
+import { decodeBody } from "./body.js";
+import type { DispatchServices, ResourceRequest } from "./handlers/call.js";
+import { booleanParameter, type ListQuery } from "./query.js";
+import type { PausableOutput } from "./watch-output.js";
+import type { StreamClock } from "./watch-stream.js";
+
+/** Serves a request on a resource, unless and until a fault hits it. Throws ApiErrors. */
+export async function serveWithFaults(
+  faults: RequestFaults,
+  server: DispatchServices,
+  resourceRequest: ResourceRequest,
+  serve: (server: DispatchServices) => Promise<void>,
+): Promise<void> {
+  const { path, request, reply } = resourceRequest;
+  const described = getFaultTarget(resourceRequest);
+  const kind = described.verb === "create" && described.name === "" ? server.services.kinds.find(path.group, path.version, path.resource) : undefined;
+  const about = kind ? { ...described, name: await readName(request, kind) } : described;
+  const chosen = faults.choose(about);
+  if (!chosen) return serve(server);
+  const { fault, revision } = chosen.effect;
+  if (fault.watch !== undefined) return serve({ ...server, hit: chosen });
+  if (fault.stale !== undefined) {
+    annotateFault(request, chosen);
+    const store = createStaleStore(server.services.store, revision);
+    return serve({ ...server, services: { ...server.services, store }, hit: chosen, resume: store.resume });
+  }
+  const answer = fault.committed ? await bufferResponse(reply, () => serve(server), chosen) : undefined;
+  // it has become a stream
+  if (fault.committed && !answer) return;
+  annotateFault(request, chosen);
+  if (fault.delay !== undefined) {
+    const { delay } = fault;
+    const wait = (): Promise<boolean> => pause(server.clock, parseDelay(delay), reply);
+    const { outside } = server.services;
+    if (!(await (outside ? outside(wait) : wait()))) return void reply.hijack();
+  }
+  if (fault.error !== undefined) return sendFaultError(fault, about, reply);
+  if (fault.reset) {
+    reply.hijack();
+    return resetConnection(request.raw.socket);
+  }
+  return answer ? answer.send() : serve(server);
+}
+
+const DECODE_ONLY_CONTEXT: RequestContext = {
+  user: { name: "", groups: [] },
+  userAgent: "",
+  fieldManager: "",
+  dryRun: false,
+  fieldValidation: "Ignore",
+  warn: () => {},
+};
+
+/** The name in the body of a create. The audit log is told of the object here, because the request may get no further. */
+async function readName(request: FastifyRequest, kind: Kind): Promise<string> {
+  try {
+    return auditObject(request, kind, await decodeBody(request, kind.schema, kind, DECODE_ONLY_CONTEXT)).metadata.name ?? "";
+  } catch {
+    // what is wrong with it is said when it is served
+    return "";
+  }
+}
+
+/** Describes a request by what faults are chosen by. */
+export function getFaultTarget({ user, path, query, request }: ResourceRequest): FaultTarget {
+  const attributes = getAuthorizerAttributes(user, request.method, "", { type: "resource", path }, query) as ResourceAttributes;
+  // Source: the semantics of resourceVersion for get, list and watch; who wants the initial events of no version wants those of now
+  const cached = Boolean(query.get("resourceVersion")) || (attributes.verb === "watch" && booleanParameter(query, "sendInitialEvents") !== true);
+  return { ...attributes, version: path.version, user: user.name, cached };
+}
+
+/** Who watches on from a version hears nothing; a new watch gets the state that it begins with, or its client would not even start. */
+export const isSilentFromStart = (hit: ChosenHit | undefined, { resourceVersion, sendInitialEvents }: ListQuery): boolean =>
+  hit?.effect.fault.watch === "silent" && !sendInitialEvents && !["", "0"].includes(resourceVersion);
+
+/** Follows a watch that has begun, so that faults can hit it from now on. Returns how to say that it has ended. */
+export function registerWatch(
+  { faults, hit, resume }: Pick<DispatchServices, "faults" | "hit" | "resume">,
+  request: FastifyRequest,
+  about: () => FaultTarget,
+  output: PausableOutput,
+  gone: () => void,
+): () => void {
+  let silent: string | undefined;
+  const watch: OpenWatch = {
+    get about() {
+      return about();
+    },
+    hit(chosen) {
+      annotateFault(request, chosen);
+      const { watch: how, stale } = chosen.effect.fault;
+      if (stale !== undefined) {
+        silent = chosen.id;
+        return;
+      }
+      if (how === "cut") resetConnection(request.raw.socket);
+      else if (how === "gone") gone();
+      else {
+        silent ??= chosen.id;
+        output.hold();
+      }
+    },
+    release(id) {
+      if (silent !== id) return;
+      silent = undefined;
+      output.release();
+      try {
+        resume?.();
+      } catch {
+        // too much has happened since
+        gone();
+      }
+    },
+  };
+  const leave = faults?.opened(watch, hit);
+  return () => leave?.();
+}
+
+/** Writes the fault into the audit log. */
+export const annotateFault = (request: FastifyRequest, chosen: ChosenHit): void => request.audit?.annotate(FAULT_ANNOTATION, describeHit(chosen));
+
+interface BufferedResponse {
+  send(): void;
+}
+
+/** Lets a request be served, and keeps its answer back. What was refused anyway is no matter of the fault. */
+async function bufferResponse(reply: FastifyReply, serve: () => Promise<void>, chosen: ChosenHit): Promise<BufferedResponse | undefined> {
+  const { send } = reply;
+  const headers = new Set(Object.keys(reply.getHeaders()));
+  let body: { readonly payload: unknown } | undefined;
+  reply.send = (payload) => {
+    body = { payload };
+    return reply;
+  };
+  try {
+    await serve();
+  } catch (error) {
+    chosen.giveBack();
+    throw error;
+  } finally {
+    reply.send = send;
+  }
+  if (!body) {
+    chosen.giveBack();
+    return undefined;
+  }
+  const { payload } = body;
+  const own = Object.entries(reply.getHeaders()).filter(([name]) => !headers.has(name));
+  for (const [name] of own) reply.removeHeader(name);
+  return {
+    send() {
+      for (const [name, value] of own) reply.header(name, value);
+      reply.send(payload);
+    },
+  };
+}
+
+/** False: the client did not wait so long. Then its request is not served, as upstream's is cancelled. */
+async function pause(clock: StreamClock, ms: number, { raw }: FastifyReply): Promise<boolean> {
+  if (raw.destroyed) return false;
+  return new Promise((resolve) => {
+    const gone = (): void => {
+      clock.clearTimeout(timer);
+      resolve(false);
+    };
+    const timer = clock.setTimeout(() => {
+      raw.off("close", gone);
+      resolve(true);
+    }, ms);
+    raw.once("close", gone);
+  });
+}
+
+function sendFaultError(fault: ErrorFault, about: FaultTarget, reply: FastifyReply): void {
+  const refusal = createFaultError(fault, about);
+  if (refusal instanceof Error) throw refusal;
+  const { code, text, headers } = refusal;
+  reply
+    .code(code)
+    .headers({ "content-type": "text/plain; charset=utf-8", "x-content-type-options": "nosniff", ...headers })
+    .send(text);
+}
+
+/** A TCP reset. Node has it for plain sockets only; below TLS there is one. */
+function resetConnection(socket: Socket): void {
+  const { _handle: handle } = socket as Socket & { readonly _handle?: { readonly _parent?: { reset?(done: () => void): void } } };
+  if (!handle?._parent) return void socket.resetAndDestroy();
+  handle._parent.reset?.(() => {});
+  socket.destroy();
+}

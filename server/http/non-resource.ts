@@ -1,0 +1,219 @@
+import { createHash } from "node:crypto";
+import type { Socket } from "node:net";
+import type { FastifyReply, FastifyRequest } from "fastify";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { goJson } from "../../api/machinery/go-json.js";
+import type { ApiGroup } from "../../api/kinds/groups.js";
+import { lacks } from "../../api/kinds/releases/index.js";
+import type { Aggregator, DiscoveredVersion } from "../aggregation/index.js";
+import type { OpenIdDocuments } from "../auth/serviceaccounts/discovery.js";
+import type { ServerMetrics } from "../metrics/index.js";
+import { methodNotSupported, unknownResource } from "../errors.js";
+import type { FlowControl } from "../flowcontrol/index.js";
+import type { Services, UserInfo } from "../pipeline/types.js";
+import { routeAccepts } from "./accept.js";
+import { registeredGroups } from "./aggregator.js";
+import { plainNotFound } from "./plain-text.js";
+import { type ControlRoutes, serveControl } from "./control.js";
+import { aggregateDiscovery, apiGroup, apiGroupList, apiVersions, resourceList } from "./discovery.js";
+import { serveFlowControlDump } from "./flow-dump.js";
+import { ServerHealth, healthPaths } from "./health.js";
+import { type NegotiatedMediaType, negotiate, negotiateAggregated, routeNotAcceptable } from "./negotiate.js";
+import { openApiHandler } from "./openapi.js";
+import { pprofHandler, type ProfileRecorder } from "./pprof/index.js";
+import { sendRawJson, sendValue } from "./respond.js";
+import { versionInfo } from "./version.js";
+import { ZPages } from "./zpages.js";
+
+export interface NonResourceRequest {
+  readonly pathname: string;
+  readonly parts: readonly string[];
+  readonly query: URLSearchParams;
+  readonly request: FastifyRequest;
+  readonly reply: FastifyReply;
+  readonly user: UserInfo;
+  /** Functions that end open streams, called when the server closes. */
+  readonly open: Set<() => void>;
+}
+
+/** Serves all paths outside of the resources: `/`, `/version`, health, discovery, OpenAPI. Answers unknown ones with a 404. */
+export type NonResourceHandler = (request: NonResourceRequest) => Promise<void>;
+
+const JSON_ONLY = ["application/json"];
+const KEY_SET = ["application/jwk-set+json"];
+
+/** Paths without a router: with a slash at the end they are other paths. */
+const EXACT = new Set(["healthz", "livez", "readyz", "metrics", "statusz", "flagz", "index.html"]);
+
+export interface NonResourceOptions {
+  readonly services: Pick<Services, "kinds" | "store" | "now">;
+  readonly aggregator: Aggregator;
+  readonly flows: FlowControl;
+  /** The server's address for clients, such as `127.0.0.1:6443`. `socket`: the client's connection; clients within this process have another address. */
+  address(socket?: Socket): string;
+  /** Whether the cluster has started: then readyz answers 200. */
+  ready(): boolean;
+  /** The flags with which kube-apiserver would behave like this server. */
+  flags?(): Readonly<Record<string, string>>;
+  /** Records the profiles of /debug/pprof; V8's own profiler by default. */
+  readonly recorder?: ProfileRecorder;
+  /** The documents with which other programs verify service account tokens; undefined where the issuer has none. */
+  openId?(socket?: Socket): OpenIdDocuments | undefined;
+  /** The commands below /mockube; absent: 404. */
+  readonly control?: ControlRoutes;
+  /** Further metrics of this process as Prometheus' text, which /metrics adds to the server's own. */
+  readonly metrics?: () => string;
+  readonly counts: ServerMetrics;
+}
+
+/** The handler of one server. */
+export function nonResourceHandler(options: NonResourceOptions): NonResourceHandler {
+  const { services } = options;
+  const { release } = services.kinds;
+  const started = services.now();
+  const openapi = openApiHandler(services.kinds, options.aggregator);
+  const pprof = pprofHandler(options.recorder);
+  const health = new ServerHealth(options.ready, started);
+  const pages = new ZPages({
+    now: services.now,
+    started,
+    goVersion: release.goVersion,
+    version: release.gitVersion.slice(1),
+    paths: () => listRootPaths(options),
+    flags: options.flags ?? (() => ({})),
+  });
+  return async (call) => {
+    const { parts, reply, request, pathname } = call;
+    const [head = "", second, third] = parts;
+    if (pathname.startsWith("//") || (EXACT.has(head) && pathname.endsWith("/"))) return plainNotFound(reply);
+    switch (head) {
+      case "healthz":
+      case "livez":
+      case "readyz":
+        return health.answer(head, call);
+      case "statusz":
+        return parts.length > 1 || lacks(release, "ComponentStatusz") ? plainNotFound(reply) : pages.status(call);
+      case "flagz":
+        return parts.length > 1 || lacks(release, "ComponentFlagz") ? plainNotFound(reply) : pages.flags(call);
+      case "version":
+        if (parts.length > 1) throw unknownResource();
+        if (request.method !== "GET") throw methodNotSupported();
+        if (!routeAccepts(request.headers.accept, JSON_ONLY)) throw routeNotAcceptable(JSON_ONLY);
+        return sendRawJson(reply, versionInfo(release));
+      case "metrics":
+        if (parts.length === 2 && second === "slis") return health.metrics(call);
+        if (parts.length > 1) return plainNotFound(reply);
+        reply
+          .header("content-type", "text/plain; version=0.0.4; charset=utf-8; escaping=underscores")
+          .send(options.counts.text(options.flows) + (options.metrics?.() ?? ""));
+        return;
+      case "debug":
+        return second === "api_priority_and_fairness" ? serveFlowControlDump(options.flows, call) : pprof(call);
+      case "mockube":
+        return options.control ? serveControl(options.control, call) : plainNotFound(reply);
+      case "openapi":
+        return openapi(call);
+      case ".well-known":
+        return openId(call, "openid-configuration", options.openId?.(call.request.raw.socket)?.configuration, JSON_ONLY);
+      case "openid":
+        return openId(call, "v1/jwks", options.openId?.(call.request.raw.socket)?.keys, KEY_SET);
+      case "":
+      case "index.html":
+        if (parts.length > 1) return plainNotFound(reply);
+        return sendRawJson(reply, { paths: listRootPaths(options) });
+      case "api":
+      case "apis":
+        return serveDiscovery(options, call, head, second, third);
+      default:
+        return plainNotFound(reply);
+    }
+  };
+}
+
+/** A document of the issuer of service account tokens. Clients may cache it for an hour. Source: pkg/routes/openidmetadata.go. */
+async function openId({ parts, request, reply }: NonResourceRequest, path: string, document: string | undefined, types: readonly string[]): Promise<void> {
+  if (document === undefined || parts.slice(1).join("/") !== path) return plainNotFound(reply);
+  if (request.method !== "GET") throw methodNotSupported();
+  if (!routeAccepts(request.headers.accept, types)) throw routeNotAcceptable(types);
+  // as bytes, because Fastify adds a charset to strings
+  reply.header("content-type", types[0]).header("cache-control", "public, max-age=3600").send(Buffer.from(document));
+}
+
+async function serveDiscovery(
+  options: NonResourceOptions,
+  call: NonResourceRequest,
+  head: "api" | "apis",
+  second: string | undefined,
+  third: string | undefined,
+): Promise<void> {
+  const { request, reply } = call;
+  const { accept } = request.headers;
+  const { kinds, store } = options.services;
+  // the aggregator answers /apis and the groups itself, for every method; other paths have a router
+  const routed = head === "api" || third !== undefined;
+  if (routed && second === undefined && request.method !== "GET") throw methodNotSupported();
+  if (second === undefined) {
+    const wanted = negotiateAggregated(accept);
+    if (wanted) {
+      const groups = head === "api" ? kinds.groups : registeredGroups(kinds, store, "aggregated");
+      const picked = groups.filter((g) => (head === "api") === (g.name === ""));
+      const remote = await discoverAggregated(options.aggregator, kinds, picked);
+      return sendAggregated(call, aggregateDiscovery(picked, kinds.all, remote), wanted);
+    }
+    const accepted = negotiate(accept, { transforms: false, routed });
+    return sendValue(
+      reply,
+      head === "api" ? apiVersions(options.address(request.raw.socket)) : apiGroupList(registeredGroups(kinds, store, "plain")),
+      accepted,
+    );
+  }
+  const version = head === "api" ? second : third;
+  const known = version === undefined ? registeredGroups(kinds, store, "plain") : kinds.groups;
+  const group = known.find((g) => g.name === (head === "api" ? "" : second));
+  if (!group) return plainNotFound(reply);
+  if (version === undefined) return sendValue(reply, apiGroup(group), negotiate(accept, { transforms: false, routed }));
+  if (!group.versions.includes(version)) {
+    if (!kinds.hasOwn(group.name)) return plainNotFound(reply);
+    throw unknownResource();
+  }
+  if (request.method !== "GET") throw methodNotSupported();
+  const own = kinds.all.filter((k) => k.group === group.name && k.version === version);
+  return sendValue(reply, resourceList(group.name, version, own), negotiate(accept, { transforms: false }));
+}
+
+/** The resources of aggregated APIs in these groups, by `GROUP/VERSION`. */
+async function discoverAggregated(aggregator: Aggregator, kinds: KindCatalogue, groups: readonly ApiGroup[]): Promise<ReadonlyMap<string, DiscoveredVersion>> {
+  const found = new Map<string, DiscoveredVersion>();
+  const others = groups.flatMap(({ name, versions }) => versions.filter((version) => !kinds.hasVersion(name, version)).map((version) => ({ name, version })));
+  await Promise.all(
+    others.map(async ({ name, version }) => {
+      const one = await aggregator.discovered(name, version);
+      if (one) found.set(`${name}/${version}`, one);
+    }),
+  );
+  return found;
+}
+
+/**
+ * The ETag is the hash of the JSON that Go would write, for every form of the answer. Source: apiserver pkg/endpoints/discovery/aggregated ServeHTTPWithETag.
+ */
+async function sendAggregated({ request, reply }: NonResourceRequest, document: ReturnType<typeof aggregateDiscovery>, accepted: NegotiatedMediaType): Promise<void> {
+  const { metadata, items } = document;
+  const etag = `"${createHash("sha512").update(goJson({ metadata, items })).digest("hex").toUpperCase()}"`;
+  reply.header("etag", etag).header("vary", "Accept").header("cache-control", "public");
+  if (request.headers["if-none-match"] === etag) {
+    reply.code(304).send();
+    return;
+  }
+  return sendValue(reply, document, accepted);
+}
+
+function listRootPaths(options: NonResourceOptions): string[] {
+  const paths = ["/api", "/api/v1", "/apis", "/apis/"];
+  for (const group of options.services.kinds.groups)
+    if (group.name) paths.push(`/apis/${group.name}`, ...group.versions.map((v) => `/apis/${group.name}/${v}`));
+  if (options.openId?.()) paths.push("/.well-known/openid-configuration", "/openid/v1/jwks");
+  if (!lacks(options.services.kinds.release, "ComponentFlagz")) paths.push("/flagz");
+  if (!lacks(options.services.kinds.release, "ComponentStatusz")) paths.push("/statusz");
+  return [...paths, ...healthPaths(), "/metrics", "/metrics/slis", "/openapi/v2", "/openapi/v3", "/openapi/v3/", "/version"].sort();
+}

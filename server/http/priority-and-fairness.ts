@@ -1,0 +1,114 @@
+/** Priority and fairness for HTTP requests. Source: apiserver pkg/server/filters/priority-and-fairness.go. */
+import type { FastifyReply, FastifyRequest } from "fastify";
+import { parseDuration } from "../../api/kinds/time.js";
+import { type AuthorizationAttributes, isNonResourceRequest } from "../auth/authorizer.js";
+import type { FlowControl, Schema } from "../flowcontrol/index.js";
+import type { RequestFlow, PriorityLevel, FlowSeat, TooManyRequests } from "../flowcontrol/level.js";
+import type { Services, UserInfo } from "../pipeline/types.js";
+import { sendPlainText } from "./plain-text.js";
+import type { ParsedPath } from "./request-info.js";
+
+declare module "fastify" {
+  interface FastifyRequest {
+    /** The request's visit at its priority level; undefined when it is not limited. */
+    visit: PrioritizedRequest | undefined;
+  }
+}
+
+/** Source: pkg/controlplane/apiserver/config.go, LongRunningFunc. */
+const LONG_RUNNING = new Set(["attach", "exec", "proxy", "log", "portforward"]);
+const isLongRunning = (parsed: ParsedPath, pathname: string): boolean =>
+  parsed.type === "resource" ? LONG_RUNNING.has(parsed.path.subresource) : pathname.startsWith("/debug/pprof/");
+
+/** Source: --request-timeout. */
+const DEADLINE_MS = 60_000;
+
+/** A client waits in a queue for at most a quarter of its timeout. `timeout` is valid already. Source: getRequestWaitContext. */
+function maxQueueWaitMs(query: URLSearchParams): number {
+  const given = query.get("timeout");
+  return Math.min((given && parseDuration(given)) || DEADLINE_MS, DEADLINE_MS) / 4;
+}
+
+/** The parsed request. */
+export interface ApiRequest {
+  readonly request: FastifyRequest;
+  readonly reply: FastifyReply;
+  readonly pathname: string;
+  readonly parsed: ParsedPath;
+  readonly query: URLSearchParams;
+}
+
+/** One request at its priority level. It needs a seat only while it waits for a webhook or another server. */
+class PrioritizedRequest {
+  private seat: Promise<FlowSeat> | undefined;
+  /** The time that it has waited for a seat and for webhooks. */
+  waitedMs = 0;
+
+  constructor(
+    private readonly schema: Schema,
+    private readonly level: PriorityLevel,
+    private readonly user: UserInfo,
+    private readonly getAttributes: () => AuthorizationAttributes,
+    private readonly apiRequest: ApiRequest,
+  ) {}
+
+  /** Throws TooManyRequests. */
+  acquireSeat(): Promise<FlowSeat> {
+    const { reply, query } = this.apiRequest;
+    this.seat ??= this.level.take(this.flow, maxQueueWaitMs(query), (giveUp) => reply.raw.once("close", giveUp));
+    return this.seat;
+  }
+
+  /** See `Services.outside`. */
+  readonly outside: NonNullable<Services["outside"]> = async (wait) => {
+    const began = performance.now();
+    try {
+      await this.acquireSeat();
+      return await wait();
+    } finally {
+      this.waitedMs += performance.now() - began;
+    }
+  };
+
+  releaseSeat(): void {
+    this.seat?.then(
+      (seat) => this.level.leave(seat),
+      () => {},
+    );
+    this.seat = undefined;
+  }
+
+  private details(): string[] {
+    const { pathname, parsed } = this.apiRequest;
+    const getAttributes = this.getAttributes();
+    if (isNonResourceRequest(getAttributes) || parsed.type === "other") return [this.user.name, getAttributes.verb, pathname, "", "", "", "", ""];
+    const { group, version } = parsed.path;
+    const { verb, namespace, name, resource, subresource } = getAttributes;
+    return [this.user.name, verb, pathname, namespace, name, group ? `${group}/${version}` : version, resource, subresource];
+  }
+
+  private get flow(): RequestFlow {
+    const { name, method } = this.schema;
+    const getAttributes = method === "ByNamespace" ? this.getAttributes() : undefined;
+    const namespace = getAttributes && "namespace" in getAttributes ? getAttributes.namespace : "";
+    return { schema: name, distinguisher: method === "ByUser" ? this.user.name : namespace, details: () => this.details() };
+  }
+}
+
+/** Finds the priority level of a request. Returns a promise if all seats of the level are taken. */
+export function applyFlowControl(flows: FlowControl, user: UserInfo, getAttributes: () => AuthorizationAttributes, apiRequest: ApiRequest): Promise<FlowSeat> | undefined {
+  const { request, reply, pathname, parsed } = apiRequest;
+  if (isLongRunning(parsed, pathname)) return undefined;
+  const schema = flows.classify(user, getAttributes);
+  reply.header("x-kubernetes-pf-flowschema-uid", schema.uid).header("x-kubernetes-pf-prioritylevel-uid", schema.level.uid);
+  const level = flows.getLevel(schema.level);
+  level.pass(schema.name);
+  if (level.isExempt) return undefined;
+  const visit = new PrioritizedRequest(schema, level, user, getAttributes, apiRequest);
+  request.visit = visit;
+  return level.isFree ? undefined : visit.acquireSeat();
+}
+
+export function sendTooManyRequests(reply: FastifyReply, { message, retryAfter }: TooManyRequests): void {
+  void sendPlainText(reply.header("retry-after", String(retryAfter)), 429, message);
+}

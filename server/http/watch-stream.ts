@@ -1,0 +1,187 @@
+import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import type { KeyValue } from "../../storage/store.js";
+import { withSortedKeys } from "../codec/custom.js";
+import { stringify, withTypeMeta } from "../codec/encode.js";
+import { type ApiError, bareError, notAcceptable } from "../errors.js";
+import { canonicalize, decodeEntry } from "../pipeline/objects.js";
+import type { Selection } from "../pipeline/selection.js";
+import type { Services } from "../pipeline/types.js";
+import { parseResourceVersion } from "../pipeline/resource-version.js";
+import { type ActiveWatch, type WatchSink, watch } from "../pipeline/watch.js";
+import type { NegotiatedMediaType } from "./negotiate.js";
+import type { ProtobufResponseEncoder } from "./protobuf.js";
+import type { ListQuery } from "./query.js";
+import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
+import type { WatchOutput } from "./watch-output.js";
+import { type WatchEncoder, type QueuedWatchEvent, WatchQueue } from "./watch-queue.js";
+
+/** The timers of streams. They run in real time, because clients do, even when the cluster's clock is moved. */
+export interface StreamClock {
+  now(): number;
+  setTimeout(run: () => void, ms: number): unknown;
+  clearTimeout(timer: unknown): void;
+}
+
+interface WatchStreamRequest {
+  readonly kind: Kind;
+  readonly namespace: string;
+  readonly query: ListQuery;
+  readonly selection: Selection;
+  readonly accepted: NegotiatedMediaType;
+  includeObject(): IncludeObject;
+  /** The encoder when the client gets protobuf. */
+  readonly protobuf: ProtobufResponseEncoder | undefined;
+}
+
+/** A client with more unread data than this is disconnected, and must list again. */
+const MAX_BUFFERED_BYTES = 16 * 1024 * 1024;
+/** Bookmarks come about once a minute (cacher.bookmarkFrequency), and a watch without a timeout ends after half an hour to an hour. */
+const BOOKMARK_MS = 60_000;
+const MIN_TIMEOUT_MS = 1_800_000;
+/** The last bookmark comes this long before the end, so that the client's next watch begins near the current revision (cacheWatcher.nextBookmarkTime). */
+const BEFORE_END_MS = 2000;
+
+/**
+ * Streams a watch until the client disconnects, its time is over, it is too far behind, or `stop` is called. Errors before the first byte are thrown; a
+ * compacted version is an ERROR event in an answer with status 200, as upstream. Returns `stop`, which sends its error to the client if it gets one.
+ */
+export function streamWatch(
+  services: Services,
+  clock: StreamClock,
+  random: () => number,
+  output: WatchOutput,
+  request: WatchStreamRequest,
+): (why?: ApiError) => void {
+  const { accepted, query, kind } = request;
+  const { protobuf } = request;
+  // an invalid version is reported first
+  parseResourceVersion(query.resourceVersion, bareError);
+  if (accepted.mediaType === "application/yaml") throw notAcceptable(["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"]);
+  const encoder = createWatchEncoder(request, () => services.now());
+  const queue = new WatchQueue(output, encoder);
+  let open = true;
+
+  const send = (events: Iterable<QueuedWatchEvent | undefined>): void => {
+    if (!open) return;
+    queue.add(events);
+    if (queue.behind > MAX_BUFFERED_BYTES) stop();
+  };
+  const sink: WatchSink = {
+    items: send,
+    initialEventsEnd(revision) {
+      if (query.allowWatchBookmarks) send([{ type: "BOOKMARK", revision, initialEventsEnd: true }]);
+    },
+    reader: { pause: (ms) => new Promise((resolve) => void clock.setTimeout(resolve, ms)), disconnect: () => stop() },
+  };
+  let failure: ApiError | undefined;
+  let watcher: ActiveWatch | undefined;
+  try {
+    watcher = watch(services, { kind, namespace: request.namespace, selection: request.selection }, query, sink);
+  } catch (error) {
+    // errors about a valid version are sent in the stream (cacher.Watch)
+    if (![410, 504].includes((error as ApiError).status?.code ?? 0)) throw error;
+    failure = error as ApiError;
+  }
+  const timers: unknown[] = [];
+  // when a definition is deleted or changes, clients must watch its kind again (crdHandler.tearDown)
+  const unfollow = kind.schema.builtIn ? undefined : services.kinds.follow(({ removed }) => removed.includes(kind) && stop());
+  function stop(why?: ApiError): void {
+    if (!open) return;
+    open = false;
+    queue.end();
+    if (why) output.send([protobuf ? protobufEvent(protobuf, "ERROR", why.status) : jsonEvent("ERROR", why.status)]);
+    unfollow?.();
+    watcher?.stop();
+    for (const timer of timers) clock.clearTimeout(timer);
+    output.end();
+  }
+  output.begin(protobuf ? `${accepted.mediaType};stream=watch` : accepted.mediaType);
+  queue.begin();
+  if (failure) {
+    stop(failure);
+    return stop;
+  }
+  output.onClose(() => stop());
+  const timeout = query.timeoutSeconds ? Math.max(0, query.timeoutSeconds) * 1000 : MIN_TIMEOUT_MS * (1 + random());
+  timers[0] = clock.setTimeout(stop, timeout);
+  if (query.allowWatchBookmarks) {
+    const deadline = clock.now() + timeout;
+    const arm = (): void => {
+      const wait = Math.min(BOOKMARK_MS, deadline - BEFORE_END_MS - clock.now());
+      if (wait > 0) timers[1] = clock.setTimeout(tick, wait);
+    };
+    const tick = (): void => {
+      if (!open) return;
+      // a watch that began at a future version gets no bookmark with an earlier one
+      const revision = Math.max(Number(query.resourceVersion || "0"), services.store.revision);
+      watcher?.afterwards(() => send([{ type: "BOOKMARK", revision, initialEventsEnd: false }]));
+      arm();
+    };
+    arm();
+  }
+  return stop;
+}
+
+const NOTHING = Buffer.alloc(0);
+const INITIAL_END = { "k8s.io/initial-events-end": "true" };
+
+const jsonEvent = (type: string, object: unknown): Buffer => Buffer.from(`${stringify({ type, object })}\n`);
+
+const protobufEvent = (protobuf: ProtobufResponseEncoder, type: string, object: object): Buffer =>
+  protobuf.watchFrame(type, protobuf.encodeProtobuf(object) ?? NOTHING);
+
+function createWatchEncoder(request: WatchStreamRequest, now: () => number): WatchEncoder {
+  const { kind, accepted, protobuf } = request;
+  const apiVersion = apiVersionOf(kind);
+  const version = accepted.version ?? "v1";
+  const line = (type: string, object: object): Buffer => (protobuf ? protobufEvent(protobuf, type, object) : jsonEvent(type, object));
+  const bookmarkMeta = (revision: number, end: boolean) => ({
+    resourceVersion: String(revision),
+    ...(end ? { annotations: INITIAL_END } : {}),
+  });
+  if (accepted.as === "Table") {
+    const includeObject = request.includeObject();
+    let first = true;
+    const table = (object: { metadata: object }, rv: string | undefined) => {
+      const value = toTable(kind, [object as never], { resourceVersion: rv }, { now: now(), includeObject, version, withoutColumns: !first });
+      first = false;
+      return value;
+    };
+    return {
+      item: ({ type, entry }) => line(type, table(decodeEntry(entry, kind), String(entry.revision))),
+      bookmark: (revision, end) => line("BOOKMARK", table({ metadata: { ...bookmarkMeta(revision, end) } }, String(revision))),
+    };
+  }
+  // an event contains no list: upstream's transformation fails for each event without an error
+  if (accepted.as === "PartialObjectMetadataList") return { item: () => NOTHING, bookmark: () => NOTHING };
+  if (accepted.as)
+    return {
+      item: ({ type, entry }) => line(type, toPartialObjectMetadata(kind, decodeEntry(entry, kind), version)),
+      bookmark: (revision, end) => line("BOOKMARK", toPartialObjectMetadata(kind, { metadata: bookmarkMeta(revision, end) }, version)),
+    };
+  const encode = (type: string, entry: KeyValue): Buffer =>
+    protobuf
+      ? protobuf.watchFrame(type, protobuf.encodeEntry(entry, kind, decodeEntry))
+      : Buffer.concat([
+          Buffer.from(`{"type":"${type}","object":`),
+          kind.schema.builtIn ? withTypeMeta(entry.bytes, apiVersion, kind.kind) : entry.bytes,
+          Buffer.from("}\n"),
+        ]);
+  // watchers of one event share its encodings: each form of the object, JSON or protobuf, has its own slots
+  const form = `${protobuf ? "protobuf " : ""}${kind.storedAs ? `${apiVersion} ` : ""}`;
+  return {
+    item: ({ type, entry, encoded }) => {
+      const slot = form + type;
+      const known = encoded?.get(slot);
+      if (known) return known;
+      const made = encode(type, entry);
+      encoded?.set(slot, made);
+      return made;
+    },
+    // an object without data, but with the fields that Go always writes (`spec: {containers: null}`)
+    bookmark(revision, end) {
+      const object = canonicalize(kind, { metadata: bookmarkMeta(revision, end) });
+      return line("BOOKMARK", kind.schema.builtIn ? object : withSortedKeys(object));
+    },
+  };
+}

@@ -1,0 +1,161 @@
+/** Metrics of admission. Source: apiserver pkg/admission/metrics. */
+import { type MetricFamily, Histogram, type MetricLabels } from "../../api/kinds/prometheus.js";
+import type { AdmissionStep } from "../pipeline/admission/chain.js";
+import type { AdmissionPlugin } from "../pipeline/admission/types.js";
+import type { WebhookOutcome } from "../pipeline/admission/webhooks/call.js";
+import type { WebhookAccessor } from "../pipeline/admission/webhooks/accessors.js";
+
+const BUCKETS = [0.005, 0.025, 0.1, 0.5, 1, 2.5];
+const WEBHOOK_BUCKETS = [...BUCKETS, 10, 25];
+/** Users choose the names of webhooks, so the number of series needs a limit. */
+const MAX_SERIES = 2000;
+/** The status code of a refusal, derived from the webhook's answer. Sources: webhookerrors.ToStatusErr, ObserveWebhook. */
+const rejectionCode = (given = 0): number => Math.min(Math.max(given, 400), 600);
+/** The code for a webhook that does not answer. Source: callHook. */
+const CALL_FAILED_CODE = 503;
+
+/** Values by labels. When there are too many, the oldest is removed. */
+class LabelledValues<T> {
+  private readonly all = new Map<string, { readonly labels: MetricLabels; value: T }>();
+
+  constructor(private readonly make: () => T) {}
+
+  /** `key` identifies the labels, which are made only once. */
+  get(key: string, labels: () => MetricLabels): { value: T } {
+    let one = this.all.get(key);
+    if (!one) {
+      if (this.all.size >= MAX_SERIES) this.all.delete(this.all.keys().next().value as string);
+      one = { labels: labels(), value: this.make() };
+      this.all.set(key, one);
+    }
+    return one;
+  }
+
+  get samples(): readonly { readonly labels: MetricLabels; readonly value: T }[] {
+    return [...this.all.values()];
+  }
+}
+
+const zero = (): number => 0;
+
+/** Reading a clock takes longer than most plugins run: one of this many writes is measured, and its time counts for those after it. */
+const SAMPLE_INTERVAL = 32;
+
+/** The counts for one step of one operation. */
+interface AdmissionStepMetrics {
+  passes: number;
+  plugins: readonly Histogram[];
+  /** The last measured time of each plugin. */
+  seconds: readonly number[];
+  readonly all: Histogram;
+}
+
+export class AdmissionMetrics {
+  private readonly turns: Readonly<Record<AdmissionStep, Map<string, AdmissionStepMetrics>>> = { admit: new Map(), validate: new Map() };
+  private readonly steps = new LabelledValues(() => new Histogram(BUCKETS));
+  private readonly plugins = new LabelledValues(() => new Histogram(BUCKETS));
+  private readonly webhooks = new LabelledValues(() => new Histogram(WEBHOOK_BUCKETS));
+  private readonly answers = new LabelledValues(zero);
+  private readonly rejections = new LabelledValues(zero);
+  private readonly failOpen = new LabelledValues(zero);
+
+  begins(step: AdmissionStep, operation: string): boolean {
+    return this.turnsOf(step, operation).passes++ % SAMPLE_INTERVAL === 0;
+  }
+
+  ended(step: AdmissionStep, operation: string, plugins: readonly AdmissionPlugin[], refused: number | undefined, times?: readonly number[]): void {
+    const turns = this.turnsOf(step, operation);
+    if (turns.plugins.length === 0) turns.plugins = plugins.map(({ name }) => this.histogram({ name, type: step, operation, rejected: "false" }));
+    if (times) turns.seconds = plugins.map((_, i) => ((times[i + 1] as number) - (times[i] as number)) / 1000);
+    let sum = 0;
+    for (let i = 0; i < (refused ?? plugins.length); i++) {
+      const seconds = turns.seconds[i] ?? 0;
+      turns.plugins[i]?.observe(seconds);
+      sum += seconds;
+    }
+    if (refused === undefined) {
+      turns.all.observe(sum);
+      return;
+    }
+    const labels = { type: step, operation, rejected: "true" };
+    const name = plugins[refused]?.name ?? "";
+    this.plugins.get(`${name} ${step} ${operation} true`, () => ({ name, ...labels })).value.observe(turns.seconds[refused] ?? 0);
+    this.steps.get(`${step} ${operation} true`, () => labels).value.observe(sum);
+  }
+
+  private histogram(labels: MetricLabels): Histogram {
+    return this.plugins.get(Object.values(labels).join(" "), () => labels).value;
+  }
+
+  private turnsOf(type: AdmissionStep, operation: string): AdmissionStepMetrics {
+    let turns = this.turns[type].get(operation);
+    if (!turns) {
+      const all = this.steps.get(`${type} ${operation} false`, () => ({ type, operation, rejected: "false" })).value;
+      turns = { passes: 0, plugins: [], seconds: [], all };
+      this.turns[type].set(operation, turns);
+    }
+    return turns;
+  }
+
+  /** Counts the result of a call to a webhook. */
+  webhook({ name, isOptional }: Pick<WebhookAccessor, "name" | "isOptional">, mutating: boolean, operation: string, outcome: WebhookOutcome, ms: number): void {
+    const type = mutating ? "admit" : "validating";
+    const called = "verdict" in outcome;
+    const rejected = called ? !outcome.verdict.allowed : !isOptional;
+    const code = called ? (outcome.verdict.allowed ? 200 : rejectionCode(outcome.verdict.result?.code)) : CALL_FAILED_CODE;
+    const about = { name, type, operation };
+    const key = `${name} ${type} ${operation}`;
+    this.webhooks.get(`${key} ${rejected}`, () => ({ ...about, rejected: String(rejected) })).value.observe(ms / 1000);
+    this.answers.get(`${key} ${code} ${rejected}`, () => ({ ...about, code: String(code), rejected: String(rejected) })).value++;
+    const error = called ? "no_error" : "calling_webhook_error";
+    if (rejected) this.rejections.get(`${key} ${error} ${code}`, () => ({ ...about, error_type: error, rejection_code: String(code) })).value++;
+    else if (!called) this.failOpen.get(`${name} ${type}`, () => ({ name, type })).value++;
+  }
+
+  families(): readonly MetricFamily[] {
+    const family = (name: string, type: MetricFamily["type"], help: string, { samples }: LabelledValues<Histogram> | LabelledValues<number>): MetricFamily => ({
+      name: `apiserver_admission_${name}`,
+      help,
+      type,
+      samples,
+    });
+    return [
+      family(
+        "step_admission_duration_seconds",
+        "histogram",
+        "[STABLE] Admission sub-step latency histogram in seconds, broken out for each operation and API resource and step type (validate or admit).",
+        this.steps,
+      ),
+      family(
+        "controller_admission_duration_seconds",
+        "histogram",
+        "[STABLE] Admission controller latency histogram in seconds, identified by name and broken out for each operation and API resource and type (validate or admit).",
+        this.plugins,
+      ),
+      family(
+        "webhook_admission_duration_seconds",
+        "histogram",
+        "[STABLE] Admission webhook latency histogram in seconds, identified by name and broken out for each operation and API resource and type (validate or admit).",
+        this.webhooks,
+      ),
+      family(
+        "webhook_request_total",
+        "counter",
+        "[ALPHA] Admission webhook request total, identified by name and broken out for each admission type (validating or admit) and operation.",
+        this.answers,
+      ),
+      family(
+        "webhook_rejection_count",
+        "counter",
+        "[ALPHA] Admission webhook rejection count, identified by name and broken out for each admission type (validating or admit) and operation.",
+        this.rejections,
+      ),
+      family(
+        "webhook_fail_open_count",
+        "counter",
+        "[ALPHA] Admission webhook fail open count, identified by name and broken out for each admission type (validating or admit).",
+        this.failOpen,
+      ),
+    ];
+  }
+}

@@ -1,0 +1,127 @@
+/** The metrics of an API server, with the names that Prometheus' dashboards and alerts for kube-apiserver use. */
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { type MetricFamily, Histogram, formatMetrics } from "../../api/kinds/prometheus.js";
+import type { Store } from "../../storage/store.js";
+import type { Authenticator } from "../auth/authenticator.js";
+import { ApiError } from "../errors.js";
+import type { FlowControl } from "../flowcontrol/index.js";
+import { TooManyRequests } from "../flowcontrol/level.js";
+import type { RequestAuthorizer } from "../http/app.js";
+import { versionInfo } from "../http/version.js";
+import type { UserInfo } from "../pipeline/types.js";
+import { AdmissionMetrics } from "./admission.js";
+import { RequestMetrics } from "./requests.js";
+import { collectStateMetrics } from "./state.js";
+
+/** Source: component-base metrics.ExponentialBuckets(0.001, 2, 15). */
+const EXPONENTIAL_BUCKETS = Array.from({ length: 15 }, (_, i) => 2 ** i / 1000);
+/** Source: endpoints/filters/metrics.go compressUsername. */
+const KNOWN_USERS = new Set(["admin", "client", "kube_proxy", "kubelet", "system:serviceaccount:kube-system:default"]);
+const userLabel = (name: string): string => (KNOWN_USERS.has(name) ? name : name.includes("@") ? "email_id" : "other");
+
+const TIMED = 32;
+type AuthenticationResult = "success" | "failure";
+
+export class ServerMetrics {
+  readonly requests: RequestMetrics;
+  readonly admission = new AdmissionMetrics();
+  private readonly authentication = { success: new Histogram(EXPONENTIAL_BUCKETS), failure: new Histogram(EXPONENTIAL_BUCKETS) };
+  private readonly attempts = { success: 0, failure: 0 };
+  private readonly users = new Map<string, number>();
+  private readonly authorization = { allowed: 0, denied: 0 };
+
+  constructor(
+    private readonly kinds: KindCatalogue,
+    private readonly store: Store,
+  ) {
+    this.requests = new RequestMetrics(kinds);
+  }
+
+  /** Wraps an authenticator, and counts the requests that it checks. */
+  authenticating(authenticator: Authenticator): Authenticator {
+    // reading a clock takes longer than most requests need here: one of this many is measured, and its time counts for those after it
+    let [asked, seconds] = [0, 0];
+    const note = (began: number | undefined, user: UserInfo | undefined): UserInfo | undefined => {
+      const result: AuthenticationResult = user ? "success" : "failure";
+      if (began !== undefined) seconds = (performance.now() - began) / 1000;
+      this.attempts[result]++;
+      this.authentication[result].observe(seconds);
+      if (user) {
+        const label = userLabel(user.name);
+        this.users.set(label, (this.users.get(label) ?? 0) + 1);
+      }
+      return user;
+    };
+    return {
+      token: authenticator.token,
+      request(asking) {
+        const began = asked++ % TIMED === 0 ? performance.now() : undefined;
+        const known = authenticator.request(asking);
+        return known instanceof Promise ? known.then((user) => note(began, user)) : note(began, known);
+      },
+    };
+  }
+
+  /** Wraps the function that admits requests, and follows each admitted request until it is answered. */
+  admitting(admit: RequestAuthorizer): RequestAuthorizer {
+    return (requestor, asked) => {
+      const began = performance.now();
+      const entered = (user: UserInfo): UserInfo => {
+        this.authorization.allowed++;
+        this.requests.follow(asked, began);
+        return user;
+      };
+      const refused = (error: unknown): never => {
+        if (error instanceof TooManyRequests) this.requests.dropped(asked);
+        else if (error instanceof ApiError && error.code === 403) this.authorization.denied++;
+        throw error;
+      };
+      try {
+        const user = admit(requestor, asked);
+        return user instanceof Promise ? user.then(entered, refused) : entered(user);
+      } catch (error) {
+        return refused(error);
+      }
+    };
+  }
+
+  /** The metrics as text for Prometheus. */
+  text(flows: FlowControl): string {
+    const { gitVersion, gitCommit, gitTreeState, buildDate, goVersion, compiler, platform, major, minor } = versionInfo(this.kinds.release);
+    const build = { git_version: gitVersion, git_commit: gitCommit, git_tree_state: gitTreeState, build_date: buildDate, go_version: goVersion };
+    const results = Object.entries(this.authentication);
+    const own: readonly MetricFamily[] = [
+      {
+        name: "kubernetes_build_info",
+        help: "[ALPHA] A metric with a constant '1' value labeled by major, minor, git version, git commit, git tree state, build date, Go version, and compiler from which Kubernetes was built, and platform on which it is running.",
+        type: "gauge",
+        samples: [{ labels: { ...build, compiler, platform, major, minor }, value: 1 }],
+      },
+      {
+        name: "authentication_attempts",
+        help: "[ALPHA] Counter of authenticated attempts.",
+        type: "counter",
+        samples: Object.entries(this.attempts).map(([result, value]) => ({ labels: { result }, value })),
+      },
+      {
+        name: "authentication_duration_seconds",
+        help: "[ALPHA] Authentication duration in seconds broken out by result.",
+        type: "histogram",
+        samples: results.map(([result, value]) => ({ labels: { result }, value })),
+      },
+      {
+        name: "authenticated_user_requests",
+        help: "[ALPHA] Counter of authenticated requests broken out by username.",
+        type: "counter",
+        samples: [...this.users].map(([username, value]) => ({ labels: { username }, value })),
+      },
+      {
+        name: "authorization_attempts_total",
+        help: "[ALPHA] Counter of authorization attempts broken down by result. It can be either 'allowed', 'denied', 'no-opinion' or 'error'.",
+        type: "counter",
+        samples: Object.entries(this.authorization).map(([result, value]) => ({ labels: { result }, value })),
+      },
+    ];
+    return formatMetrics([...own, ...this.requests.families(), ...this.admission.families(), ...collectStateMetrics(this.kinds, this.store, flows)]);
+  }
+}

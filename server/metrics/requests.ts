@@ -1,0 +1,244 @@
+/** Metrics of requests to the API. Source: apiserver pkg/endpoints/metrics/metrics.go. */
+import type { FastifyReply, FastifyRequest } from "fastify";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import type { Kind } from "../../api/kinds/kind.js";
+import { type MetricFamily, Histogram, type MetricLabels } from "../../api/kinds/prometheus.js";
+import { getContentType } from "../http/content-type.js";
+import { booleanParameter } from "../http/query.js";
+import type { ResourcePath } from "../http/request-info.js";
+import { getUpgradeConnection } from "../http/upgrade.js";
+import type { ApiRequest } from "../http/priority-and-fairness.js";
+import { hasSubresource } from "../pipeline/strategy.js";
+
+const DURATIONS = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
+const WITHOUT_OTHERS = [0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
+const SIZES = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
+
+const CONNECTS = new Set(["log", "exec", "portforward", "attach", "proxy"]);
+const APPLY = "application/apply-patch+yaml";
+/** The number of resources above which those that are no longer served are removed: clients can define any number of resources. */
+const MAX_RESOURCES = 500;
+
+/** Requests with the same labels. */
+interface RequestSeries {
+  readonly labels: MetricLabels;
+  readonly dryRun: string;
+  readonly codes: Map<number, number>;
+  /** Requests that were refused because too many wait. */
+  dropped: number;
+  open: number;
+  readonly durations: Histogram;
+  readonly withoutOthers: Histogram | undefined;
+  readonly sizes: Histogram | undefined;
+}
+
+interface ResourceSeries {
+  readonly path: Pick<ResourcePath, "group" | "version" | "resource">;
+  readonly series: RequestSeries[];
+  watchEvents: number;
+}
+
+/** Source: CanonicalVerb, CleanVerb. */
+function canonicalVerb(request: FastifyRequest, { subresource, watch }: ResourcePath, scope: string, query: URLSearchParams): string {
+  const { method } = request;
+  if (CONNECTS.has(subresource)) return "CONNECT";
+  if (method === "PATCH") return getContentType(request) === APPLY ? "APPLY" : method;
+  if (method !== "GET" && method !== "HEAD") return method;
+  if (watch || booleanParameter(query, "watch")) return "WATCH";
+  return scope === "resource" ? "GET" : "LIST";
+}
+
+/** Source: cleanDryRun. */
+function cleanDryRun(query: URLSearchParams): string {
+  const given = query.getAll("dryRun");
+  return given.length === 0 ? "" : given.every((one) => one === "All") ? "All" : "invalid";
+}
+
+export class RequestMetrics {
+  private readonly resources = new Map<string, ResourceSeries>();
+  /** The same by kind, which is found without putting a key together. */
+  private readonly byKind = new WeakMap<Kind, ResourceSeries>();
+  /** By kind of request: how many are in progress, and their maximum in the last second. */
+  private readonly inFlight = { readOnly: new Peak(), mutating: new Peak() };
+
+  constructor(private readonly kinds: KindCatalogue) {}
+
+  /** Follows a request until it is answered. `began`: by `performance.now()`. Requests for unknown resources are not counted, as upstream. */
+  follow({ request, reply, parsed, query }: ApiRequest, began: number): void {
+    const series = parsed.type === "resource" ? this.seriesOf(request, parsed.path, query) : undefined;
+    if (!series) return;
+    const { verb } = series.labels;
+    const isLong = verb === "WATCH" || verb === "CONNECT";
+    const peak = isLong ? undefined : this.inFlight[verb === "GET" || verb === "LIST" ? "readOnly" : "mutating"];
+    series.open++;
+    peak?.add(1, began);
+    const end = (): void => {
+      const now = performance.now();
+      series.open--;
+      peak?.add(-1, now);
+      this.note(series, request, reply, (now - began) / 1000);
+    };
+    (getUpgradeConnection(request.raw)?.socket ?? reply.raw).once("close", end);
+  }
+
+  /** Counts a request that was refused because too many wait. */
+  dropped({ request, parsed, query }: ApiRequest): void {
+    const series = parsed.type === "resource" ? this.seriesOf(request, parsed.path, query) : undefined;
+    if (!series) return;
+    series.dropped++;
+    series.codes.set(429, (series.codes.get(429) ?? 0) + 1);
+  }
+
+  /** Counts the events that a watch sends. */
+  watching(kind: Kind): (events: number) => void {
+    const of = this.of(kind);
+    return (events) => {
+      of.watchEvents += events;
+    };
+  }
+
+  private note({ codes, durations, withoutOthers, sizes }: RequestSeries, { visit }: FastifyRequest, reply: FastifyReply, seconds: number): void {
+    // no headers are sent after a change of the protocol, or when the client has disconnected
+    const code = reply.raw.headersSent ? reply.raw.statusCode : 0;
+    codes.set(code, (codes.get(code) ?? 0) + 1);
+    durations.observe(seconds);
+    withoutOthers?.observe(seconds - (visit?.waitedMs ?? 0) / 1000);
+    const size = reply.getHeader("content-length");
+    // an answer that is generated while it is sent has no length
+    if (size !== undefined) sizes?.observe(Number(size));
+  }
+
+  private of(kind: Kind): ResourceSeries {
+    const known = this.byKind.get(kind);
+    if (known) return known;
+    const { group, version, resource } = kind;
+    const key = `${group}/${version}/${resource}`;
+    let of = this.resources.get(key);
+    if (!of) {
+      if (this.resources.size >= MAX_RESOURCES)
+        for (const [name, { path }] of this.resources) if (!this.kinds.find(path.group, path.version, path.resource)) this.resources.delete(name);
+      of = { path: { group, version, resource }, series: [], watchEvents: 0 };
+      this.resources.set(key, of);
+    }
+    this.byKind.set(kind, of);
+    return of;
+  }
+
+  private seriesOf(request: FastifyRequest, path: ResourcePath, query: URLSearchParams): RequestSeries | undefined {
+    const { group, version, resource, subresource, namespace, name } = path;
+    const kind = this.kinds.find(group, version, resource);
+    if (!kind || !hasSubresource(kind, subresource)) return undefined;
+    const { series } = this.of(kind);
+    const scope = name || request.method === "POST" ? "resource" : namespace ? "namespace" : "cluster";
+    const verb = canonicalVerb(request, path, scope, query);
+    const dryRun = query.size === 0 ? "" : cleanDryRun(query);
+    let one = series.find(
+      (each) => each.labels.verb === verb && each.labels.subresource === subresource && each.labels.scope === scope && each.dryRun === dryRun,
+    );
+    if (!one) {
+      one = {
+        labels: { verb, group, version, resource, subresource, scope, component: "apiserver" },
+        dryRun,
+        codes: new Map(),
+        dropped: 0,
+        open: 0,
+        durations: new Histogram(DURATIONS),
+        withoutOthers: dryRun ? undefined : new Histogram(WITHOUT_OTHERS),
+        sizes: verb === "GET" || verb === "LIST" ? new Histogram(SIZES) : undefined,
+      };
+      series.push(one);
+    }
+    return one;
+  }
+
+  families(): readonly MetricFamily[] {
+    const resources = [...this.resources.values()];
+    const all = resources.flatMap(({ series }) => series);
+    const histograms = (of: (series: RequestSeries) => Histogram | undefined): MetricFamily["samples"] =>
+      all.flatMap((series) => {
+        const value = of(series);
+        return value ? [{ labels: series.labels, value }] : [];
+      });
+    const durations = all.map(({ labels, dryRun, durations: value }) => ({ labels: { ...labels, dry_run: dryRun }, value }));
+    const withoutOthers = histograms((series) => series.withoutOthers);
+    return [
+      {
+        name: "apiserver_request_total",
+        help: "[STABLE] Counter of apiserver requests broken out for each verb, dry run value, group, version, resource, scope, component, and HTTP response code.",
+        type: "counter",
+        samples: all.flatMap(({ labels, dryRun, codes }) =>
+          [...codes].map(([code, value]) => ({ labels: { ...labels, dry_run: dryRun, code: String(code) }, value })),
+        ),
+      },
+      {
+        name: "apiserver_request_duration_seconds",
+        help: "[STABLE] Response latency distribution in seconds for each verb, dry run value, group, version, resource, subresource, scope and component.",
+        type: "histogram",
+        samples: durations,
+      },
+      ...["sli", "slo"].map(
+        (word): MetricFamily => ({
+          name: `apiserver_request_${word}_duration_seconds`,
+          help: `[ALPHA] ${word === "slo" ? "(Deprecated since 1.27.0) " : ""}Response latency distribution (not counting webhook duration and priority & fairness queue wait times) in seconds for each verb, group, version, resource, subresource, scope and component.`,
+          type: "histogram",
+          samples: withoutOthers,
+        }),
+      ),
+      {
+        name: "apiserver_response_sizes",
+        help: "[STABLE] Response size distribution in bytes for each group, version, verb, resource, subresource, scope and component.",
+        type: "histogram",
+        samples: histograms(({ sizes }) => sizes),
+      },
+      {
+        name: "apiserver_longrunning_requests",
+        help: "[STABLE] Gauge of all active long-running apiserver requests broken out by verb, group, version, resource, scope and component. Not all requests are tracked this way.",
+        type: "gauge",
+        samples: all.filter(({ labels: { verb } }) => verb === "WATCH" || verb === "CONNECT").map(({ labels, open }) => ({ labels, value: open })),
+      },
+      {
+        name: "apiserver_request_terminations_total",
+        help: "[ALPHA] Number of requests which apiserver terminated in self-defense.",
+        type: "counter",
+        samples: all.filter(({ dropped }) => dropped > 0).map(({ labels, dropped }) => ({ labels: { ...labels, code: "429" }, value: dropped })),
+      },
+      {
+        name: "apiserver_current_inflight_requests",
+        help: "[STABLE] Maximal number of currently used inflight request limit of this apiserver per request kind in last second.",
+        type: "gauge",
+        samples: Object.entries(this.inFlight).map(([kind, peak]) => ({ labels: { request_kind: kind }, value: peak.lately })),
+      },
+      {
+        name: "apiserver_watch_events_total",
+        help: "[ALPHA] Number of events sent in watch clients",
+        type: "counter",
+        samples: resources.filter(({ watchEvents }) => watchEvents > 0).map(({ path, watchEvents }) => ({ labels: path, value: watchEvents })),
+      },
+    ];
+  }
+}
+
+/** A number that goes up and down, with its maximum in the last second. */
+class Peak {
+  private now = 0;
+  private most = 0;
+  private since = 0;
+
+  /** `time`: by `performance.now()`. */
+  add(change: 1 | -1, time: number): void {
+    this.forget(time);
+    this.now += change;
+    this.most = Math.max(this.most, this.now);
+  }
+
+  get lately(): number {
+    this.forget(performance.now());
+    return this.most;
+  }
+
+  private forget(time: number): void {
+    if (time - this.since < 1000) return;
+    this.since = time;
+    this.most = this.now;
+  }
+}

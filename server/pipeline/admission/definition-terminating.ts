@@ -1,0 +1,17 @@
+import { isConditionTrue } from "../../../api/kinds/apiextensions/definition/conditions.js";
+import { forbidden } from "../../errors.js";
+import { resourceName } from "../objects.js";
+import { DEFINITIONS, lookupObject } from "./lookup.js";
+import type { AdmissionPlugin } from "./types.js";
+
+/** Upstream wraps this around the chain of custom resources. Source: apiextensions-apiserver customresource_handler.go forbidCreateAdmission. */
+export const definitionTerminating: AdmissionPlugin = {
+  name: "ForbidCreate",
+  operations: ["CREATE"],
+  admit({ kind, name }, _ctx, services) {
+    if (kind.schema.builtIn) return;
+    const definition = lookupObject(services, DEFINITIONS, `${kind.resource}.${kind.group}`);
+    if (definition && isConditionTrue(definition, "Terminating"))
+      throw forbidden(resourceName(kind), name, "create not allowed while custom resource definition is terminating");
+  },
+};

@@ -1,0 +1,98 @@
+import type { PodSecuritySettings } from "../../../api/kinds/podsecurity/settings.js";
+import { lacks, type Release } from "../../../api/kinds/releases/index.js";
+import type { AdmissionPlugin } from "./types.js";
+
+/** The plugins in `--enable-admission-plugins` and `--disable-admission-plugins`. */
+export interface AdmissionPluginFlags {
+  readonly enable?: readonly string[];
+  readonly disable?: readonly string[];
+}
+
+/** All settings for admission plugins at the start of a cluster. */
+export interface AdmissionSettings extends AdmissionPluginFlags {
+  /** The defaults of the plugin PodSecurity for namespaces without labels, and its exemptions. */
+  readonly podSecurity?: PodSecuritySettings;
+}
+
+/** Upstream's plugins that are on by default. Source: pkg/kubeapiserver/options/plugins.go DefaultOffAdmissionPlugins. */
+const DEFAULT_ON = [
+  "NamespaceLifecycle",
+  "LimitRanger",
+  "ServiceAccount",
+  "TaintNodesByCondition",
+  "PodSecurity",
+  "Priority",
+  "DefaultTolerationSeconds",
+  "DefaultStorageClass",
+  "StorageObjectInUseProtection",
+  "PodGroupProtection",
+  "PersistentVolumeClaimResize",
+  "RuntimeClass",
+  "CertificateApproval",
+  "CertificateSigning",
+  "ClusterTrustBundleAttest",
+  "CertificateSubjectRestriction",
+  "DefaultIngressClass",
+  "PodTopologyLabels",
+  "PodGroupWorkloadExists",
+  "NodeDeclaredFeatureValidator",
+  "JobValidation",
+  "PodResizeValidator",
+  "MutatingAdmissionPolicy",
+  "MutatingAdmissionWebhook",
+  "ValidatingAdmissionPolicy",
+  "ValidatingAdmissionWebhook",
+  "ResourceQuota",
+];
+const DEFAULT_OFF = [
+  "AlwaysAdmit",
+  "AlwaysDeny",
+  "AlwaysPullImages",
+  "DenyServiceExternalIPs",
+  "EventRateLimit",
+  "ExtendedResourceToleration",
+  "ImagePolicyWebhook",
+  "LimitPodHardAntiAffinityTopology",
+  "NamespaceAutoProvision",
+  "NamespaceExists",
+  "NodeRestriction",
+  "OwnerReferencesPermissionEnforcement",
+  "PodNodeSelector",
+  "PodTolerationRestriction",
+];
+
+/** All plugins that can be named. */
+export const PLUGINS: readonly string[] = [...DEFAULT_ON, ...DEFAULT_OFF];
+const isKnown = (name: string): boolean => PLUGINS.includes(name);
+/** Plugins that can be enabled, but have no effect in mockube. The first has no effect upstream, either. */
+export const unimplementedPlugins = (names: readonly string[]): string[] => names.filter((name) => name !== "AlwaysAdmit" && DEFAULT_OFF.includes(name));
+
+/** The error in the switches, with upstream's text. Source: apiserver pkg/server/options/admission.go Validate. */
+export function validatePluginFlags({ enable = [], disable = [] }: AdmissionPluginFlags): string[] {
+  const unknown = (flag: string, names: readonly string[]): string[] =>
+    names.filter((name) => !isKnown(name)).map((name) => `${flag} plugin ${JSON.stringify(name)} is unknown`);
+  const both = [...new Set(enable.filter((name) => disable.includes(name)))].sort();
+  return [
+    ...unknown("enable-admission-plugins", enable),
+    ...unknown("disable-admission-plugins", disable),
+    ...(both.length > 0 ? [`[${both.join(" ")}] in enable-admission-plugins and disable-admission-plugins overlapped`] : []),
+  ];
+}
+
+export const isPluginEnabled = (name: string, { enable = [], disable = [] }: AdmissionPluginFlags): boolean =>
+  enable.includes(name) || (DEFAULT_ON.includes(name) && !disable.includes(name));
+
+/** The enabled plugins. Those that are a part of upstream's server, and not one of its plugins, cannot be disabled. */
+export const selectPlugins = (plugins: readonly AdmissionPlugin[], switches: AdmissionPluginFlags = {}): readonly AdmissionPlugin[] =>
+  plugins.filter(({ name }) => !isKnown(name) || isPluginEnabled(name, switches));
+
+/** Plugins that do nothing without a feature gate. */
+const GATES: Readonly<Record<string, string>> = {
+  PodTopologyLabels: "PodTopologyLabelsAdmission",
+  NodeDeclaredFeatureValidator: "NodeDeclaredFeatures",
+  MutatingAdmissionPolicy: "MutatingAdmissionPolicy",
+};
+
+/** The plugins that work in a version of Kubernetes. */
+export const pluginsForRelease = (release: Release, plugins: readonly AdmissionPlugin[]): readonly AdmissionPlugin[] =>
+  plugins.filter(({ name }) => !lacks(release, GATES[name] ?? ""));

@@ -1,0 +1,23 @@
+/** Audit annotations of webhooks. Sources: apiserver pkg/admission/attributes.go AddAnnotationWithLevel, pkg/audit/context.go. */
+import { isQualifiedName } from "../../../../api/machinery/names.js";
+import type { RequestContext } from "../../types.js";
+
+/** The position of a webhook: its round, and its index in the round. */
+export const annotationKeySuffix = (round: number, index: number): string => `round_${round}_index_${index}`;
+
+/** The annotations of each request. The first value of a key stays, later ones are dropped. */
+const annotationsByRequest = new WeakMap<RequestContext, Map<string, string>>();
+
+export function addAuditAnnotation(ctx: RequestContext, key: string, value: string, level?: "Request"): void {
+  if (!ctx.annotate || key.split("/").length !== 2 || isQualifiedName(key).length > 0) return;
+  const notes = annotationsByRequest.get(ctx) ?? new Map<string, string>();
+  annotationsByRequest.set(ctx, notes);
+  if ((notes.get(key) ?? value) !== value) return;
+  notes.set(key, value);
+  ctx.annotate(key, value, level);
+}
+
+/** Adds the annotations in a webhook's answer, with its name as prefix. */
+export function addWebhookAnnotations(ctx: RequestContext, webhook: string, annotations: Readonly<Record<string, string>>): void {
+  for (const [key, value] of Object.entries(annotations)) addAuditAnnotation(ctx, `${webhook}/${key}`, value);
+}

@@ -1,0 +1,20 @@
+/** The error for the client when a webhook refuses a request. Source: apiserver pkg/admission/plugin/webhook/errors/statuserror.go. */
+import { quote } from "../../../../api/machinery/field.js";
+import type { Status as Given } from "../../../../api/kinds/schema/api/meta.v1.js";
+import { ApiError, type Status } from "../../../errors.js";
+
+export function webhookDeniedError(webhook: string, result: Given = {}): ApiError {
+  const { message, reason, details, metadata, status: outcome, code = 0 } = result;
+  const denied = `admission webhook ${quote(webhook)} denied the request`;
+  const status: Status = {
+    kind: "Status",
+    apiVersion: "v1",
+    metadata: (metadata ?? {}) as Status["metadata"],
+    status: (outcome && outcome !== "Success" ? outcome : "Failure") as Status["status"],
+    message: message || reason ? `${denied}: ${message || reason}` : `${denied} without explanation`,
+    ...(reason ? { reason } : {}),
+    ...(details ? { details: details as Status["details"] } : {}),
+    code: Math.max(code, 400),
+  };
+  return new ApiError(status);
+}

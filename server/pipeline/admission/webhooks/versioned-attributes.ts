@@ -1,0 +1,97 @@
+/** Converts the objects of a request to the versions that webhooks want. Source: apiserver pkg/admission/conversion.go. */
+import { apiVersionOf, convert, isConvertedOutside, type Kind } from "../../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
+import { ApiError, internalError } from "../../../errors.js";
+import { canonicalize, copyToEdit } from "../../objects.js";
+import { convertInDecision } from "../../webhook-conversion.js";
+import { validateManagedFields } from "../../patch/apply/index.js";
+import type { DecisionServices } from "../../types.js";
+import type { AdmissionAttributes, ObjectType } from "../types.js";
+import { isSameType, type VersionedAttributes } from "./call.js";
+
+/** An object in another version of its kind. A failure is an internal error. */
+function convertForWebhook(services: DecisionServices, object: KubeObject, from: Kind, to: Kind): KubeObject {
+  if (from.schema.builtIn) return canonicalize(to, convert(object, from, to));
+  if (!isConvertedOutside(from)) return { ...object, apiVersion: apiVersionOf(to) };
+  try {
+    // the answer is cached for the next decision, but the copy may become the object of the request
+    return copyToEdit(convertInDecision(services, object, to));
+  } catch (error) {
+    throw error instanceof ApiError ? internalError(error.message) : error;
+  }
+}
+
+/** The type in which a webhook gets the object. For some subresources it is the same in all versions of the resource. */
+export const webhookObjectType = ({ type }: AdmissionAttributes, form: Kind): ObjectType => type ?? form;
+
+/** The objects of a request in another type. */
+export function toVersionedAttributes(services: DecisionServices, { kind, type: own = kind, object, old }: AdmissionAttributes, type: ObjectType): VersionedAttributes {
+  const inType = (one: KubeObject | undefined): KubeObject | undefined =>
+    one && (isSameType(own, type) ? canonicalize(type, one) : convertForWebhook(services, one, kind, type as Kind));
+  return { type, object: inType(object), old: inType(old) };
+}
+
+const CAUSE = "an outdated mutating admission controller";
+
+/**
+ * The object while webhooks change it: it stays in the version that the last of them wanted. Source: mutating.versionedAttributeAccessor and
+ * admission.ConvertVersionedAttributes.
+ */
+export class VersionedAccessor {
+  #shown: VersionedAttributes | undefined;
+  #isChanged = false;
+  /**
+   * Whether the first patch counts as a change even if it changes nothing: upstream's managedFields have the time of this write in nanoseconds, which
+   * conversion to JSON removes. Custom objects were converted before.
+   */
+  hasExactTimes: boolean;
+
+  constructor(
+    private readonly services: DecisionServices,
+    private readonly attributes: AdmissionAttributes,
+    isSecondRound: boolean,
+    private readonly warn: (text: string) => void,
+  ) {
+    const { type = attributes.kind, object, old } = attributes;
+    const before = old?.metadata?.managedFields ?? [];
+    this.hasExactTimes = !isSecondRound && type.schema.builtIn && object?.metadata?.managedFields?.some((entry) => !before.includes(entry)) === true;
+  }
+
+  /** The object with all changes so far. */
+  get object(): KubeObject | undefined {
+    return this.#shown?.object ?? this.attributes.object;
+  }
+
+  as(type: ObjectType): VersionedAttributes {
+    if (!this.#shown || !isSameType(this.#shown.type, type)) {
+      this.finish();
+      this.#shown = toVersionedAttributes(this.services, this.attributes, type);
+    }
+    return this.#shown;
+  }
+
+  change(object: KubeObject): void {
+    if (this.#shown) this.#shown = { ...this.#shown, object };
+    this.#isChanged = true;
+    this.hasExactTimes = false;
+  }
+
+  /** Copies the changes into the request's object. If the webhooks made managedFields invalid, the old ones stay. Source: fieldmanager/admission.go. */
+  finish(): void {
+    const { kind, type: own = kind, object } = this.attributes;
+    if (!this.#isChanged || !object || !this.#shown?.object) return;
+    const { type, object: changed } = this.#shown;
+    const { managedFields } = object.metadata;
+    replace(object, isSameType(own, type) ? changed : convertForWebhook(this.services, changed, type as Kind, kind));
+    this.#isChanged = false;
+    const fault = validateManagedFields(object.metadata.managedFields);
+    if (fault === undefined) return;
+    object.metadata.managedFields = managedFields;
+    this.warn(`.metadata.managedFields was in an invalid state after admission; this could be caused by ${CAUSE}; please fix your requests: ${fault}`);
+  }
+}
+
+function replace(object: KubeObject, content: KubeObject): void {
+  for (const key of Object.keys(object)) if (!(key in content)) delete object[key];
+  Object.assign(object, content);
+}

@@ -1,0 +1,29 @@
+import type { KubeObject } from "../../api/kinds/object.js";
+import { forbiddenStatusError } from "../auth/forbidden.js";
+import { bareError } from "../errors.js";
+import type { CommitDecision } from "./commit.js";
+import { setTypeMeta } from "./metadata.js";
+import { newObjectAttributes, mutateNewObject, prepareNewObject, validateNewObject } from "./new-object.js";
+import type { DecisionServices, RequestContext, RequestTarget } from "./types.js";
+import { validateResourceVersion } from "./resource-version.js";
+
+/** Decides a PUT or an apply to a name that does not exist. `object` has defaults and managed fields. */
+export function createByUpdate(services: DecisionServices, ctx: RequestContext, target: RequestTarget, object: KubeObject): CommitDecision {
+  setTypeMeta(object, target.kind);
+  const attributes = newObjectAttributes(target, object);
+  const isWritten = mutateNewObject(services, ctx, attributes);
+  const version = object.metadata.resourceVersion;
+  const fault = version ? validateResourceVersion(version) : undefined;
+  if (fault !== undefined) throw bareError(fault);
+  prepareNewObject(services, ctx, target, object, target.name);
+  authorizeCreate(services, ctx, target);
+  return validateNewObject(services, ctx, attributes, isWritten);
+}
+
+/** A PUT or an apply that creates needs the right to create as well. Source: handlers.withAuthorization. */
+function authorizeCreate({ authorizer }: DecisionServices, { user, trusted }: RequestContext, { kind, namespace, name }: RequestTarget): void {
+  if (trusted) return;
+  const attributes = { user, verb: "create", group: kind.group, resource: kind.resource, subresource: "", namespace, name };
+  const { allowed, reason } = authorizer.authorize(attributes);
+  if (!allowed) throw forbiddenStatusError(attributes, reason);
+}

@@ -1,0 +1,72 @@
+import { NumberText, RawText, jsonText } from "../../../../api/machinery/exact.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
+import { equal, type FieldSet, union } from "./field-set.js";
+
+/**
+ * The fields that the creator of an object owns depend on the object's keys, but not on most values. So similar objects (the pods of one ReplicaSet, Events, a
+ * repeated manifest) share one field set, cached by the shape of the object, which is faster to compute.
+ */
+const known = new Map<string, { readonly schema: KindSchema; readonly fields: FieldSet }>();
+const MAX_KNOWN = 64;
+/** Longer texts are not cached. */
+const MAX_TEXT = 8192;
+
+/**
+ * The parts of a value that its field set can depend on, as text. Lists are included completely, because any field may identify their items. Elsewhere only the
+ * keys matter, and for scalars their type and whether they are zero. Undefined for values that are too large.
+ */
+function shapeKey(value: unknown): string | undefined {
+  switch (typeof value) {
+    case "string":
+      return value === "" ? "z" : "s";
+    case "number":
+    case "bigint":
+      return Number(value) === 0 ? "0" : "1";
+    case "boolean":
+      return value ? "t" : "f";
+    case "undefined":
+      return "";
+  }
+  if (value === null) return "n";
+  // an item and its comma have at least two characters
+  if (Array.isArray(value) && value.length > MAX_TEXT / 2) return undefined;
+  if (Array.isArray(value) || value instanceof RawText || value instanceof NumberText) return jsonText(value).text;
+  let text = "{";
+  for (const key in value) {
+    const each = (value as Record<string, unknown>)[key];
+    if (each === undefined) continue;
+    const shape = shapeKey(each);
+    if (shape === undefined || text.length > MAX_TEXT) return undefined;
+    text += `${JSON.stringify(key)}:${shape},`;
+  }
+  return `${text}}`;
+}
+
+/** The field set of a new object: cached, or made by `make`, which must depend on nothing else. */
+export function cachedFieldSet(schema: KindSchema, subresource: string, object: KubeObject, make: () => FieldSet): FieldSet {
+  const shape = shapeKey(object);
+  if (shape === undefined) return make();
+  const text = `${schema.name} ${subresource} ${shape}`;
+  const before = known.get(text);
+  // a custom kind may have another schema by now
+  if (before?.schema === schema) return before.fields;
+  const fields = make();
+  if (text.length > MAX_TEXT) return fields;
+  if (known.size >= MAX_KNOWN) known.clear();
+  known.set(text, { schema, fields });
+  return fields;
+}
+
+/** By a manager's set: the fields that it took last, and the result. That is held weakly, or a set would keep all that have grown out of it. */
+const unionCache = new WeakMap<FieldSet, { readonly taken: FieldSet; readonly all: WeakRef<FieldSet> }>();
+
+/** A manager's fields with those that it has taken. Similar objects mostly get the same change, and then share the result and its encoded form. */
+export function cachedUnion(owned: FieldSet, taken: FieldSet): FieldSet {
+  const before = unionCache.get(owned);
+  const known = before && equal(before.taken, taken) ? before.all.deref() : undefined;
+  if (known) return known;
+  const all = union(owned, taken);
+  if (all !== owned) unionCache.set(owned, { taken, all: new WeakRef(all) });
+  return all;
+}

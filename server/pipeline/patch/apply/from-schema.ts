@@ -1,0 +1,78 @@
+import type { Structural } from "../../../../api/kinds/apiextensions/structural.js";
+import { type CustomSchema, compiled, type KindSchema } from "../../../../api/kinds/schema/schema.js";
+import {
+  BOOLEAN,
+  DEDUCED,
+  type StructField,
+  type ListType,
+  type MapType,
+  NUMERIC,
+  STRING,
+  type MergeType,
+  typeOfStruct,
+  UNTYPED,
+  UNTYPED_ATOMIC,
+  withoutViews,
+} from "./types.js";
+
+/** The type of a kind's objects, compiled once. */
+export const getMergeType = (schema: KindSchema): MergeType => (schema.builtIn ? typeOfStruct(schema.name) : typeOfCustom(schema));
+
+/** Without a schema, types are deduced from the values. Source: managedfields TypeConverter over the definition's OpenAPI v3, kube-openapi schemaconv. */
+const typeOfCustom = compiled(({ structural }: CustomSchema): MergeType => {
+  if (!structural) return DEDUCED;
+  const type = typeOfNode(structural, false);
+  return type.map ? { ...type, map: withTypeMeta(type.map) } : type;
+});
+
+const withTypeMeta = (map: MapType): MapType => ({
+  ...map,
+  fields: new Map<string, StructField>([
+    ...map.fields,
+    ["apiVersion", { name: "apiVersion", type: STRING }],
+    ["kind", { name: "kind", type: STRING }],
+    ["metadata", { name: "metadata", type: withoutViews(typeOfStruct("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")) }],
+  ]),
+});
+
+/** A node that preserves unknown fields also does so for all nodes below. */
+function typeOfNode(node: Structural, inherited: boolean): MergeType {
+  const { props } = node;
+  const preserve = inherited || props["x-kubernetes-preserve-unknown-fields"] === true;
+  switch (props.type) {
+    case "object": {
+      const map = toMapType(node, preserve);
+      return { map: props["x-kubernetes-embedded-resource"] ? withTypeMeta(map) : map };
+    }
+    case "array":
+      return { list: toListType(node, preserve) };
+    case "integer":
+    case "number":
+      return NUMERIC;
+    case "boolean":
+      return BOOLEAN;
+    case "string":
+      return props.format && props.format !== "byte" ? UNTYPED : STRING;
+    default:
+      return { scalar: "untyped", list: toListType(node, preserve), map: toMapType(node, preserve) };
+  }
+}
+
+function toMapType({ props, properties, additional }: Structural, preserve: boolean): MapType {
+  const fields = new Map<string, StructField>();
+  for (const [name, member] of properties) fields.set(name, { name, type: typeOfNode(member, preserve), default: member.props.default });
+  let of: MergeType | undefined;
+  if (typeof additional === "object") of = typeOfNode(additional, preserve);
+  // without `additionalProperties`, a map without declared keys is free
+  else if (additional || (props.additionalProperties === undefined && (preserve || fields.size === 0))) of = DEDUCED;
+  return { atomic: props["x-kubernetes-map-type"] === "atomic", fields, of };
+}
+
+function toListType({ props, items }: Structural, preserve: boolean): ListType {
+  const kind = props["x-kubernetes-list-type"];
+  return {
+    atomic: kind !== "set" && kind !== "map",
+    keys: kind === "map" ? (props["x-kubernetes-list-map-keys"] ?? []) : [],
+    of: items ? typeOfNode(items, preserve) : UNTYPED_ATOMIC,
+  };
+}

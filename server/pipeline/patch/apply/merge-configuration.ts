@@ -1,0 +1,39 @@
+/** Applies configurations without field ownership. Source: apiserver pkg/admission/plugin/policy/mutating/patch/smd.go ApplyStructuredMergeDiff. */
+import { isObject } from "../../../../api/kinds/go-fmt.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
+import { MergeError, merge } from "./merge.js";
+import { getMergeType } from "./from-schema.js";
+import { type MergeType, withoutViews } from "./types.js";
+import { goView } from "./values.js";
+import { formatTypeErrors, validate } from "./walks.js";
+
+/** A configuration that does not fit the schema, or that would replace more than it contains. */
+export class ApplyConfigurationError extends Error {}
+
+/** The paths of atomic lists, maps and structs, which are replaced as a whole. */
+function findAtomicPaths(type: MergeType | undefined, value: unknown, path: string): string[] {
+  const { list, map } = type ?? {};
+  if (Array.isArray(value) && list) {
+    const below = value.flatMap((item, i) => findAtomicPaths(list.of, item, `${path}[${i}]`));
+    return list.atomic ? [path, ...below] : below;
+  }
+  if (!isObject(value) || !map) return [];
+  const below = Object.entries(value).flatMap(([name, each]) => findAtomicPaths(map.fields.get(name)?.type, each, `${path}.${name}`));
+  return map.atomic ? [path, ...below] : below;
+}
+
+/** Merges a configuration into an object. Throws Unfit. */
+export function mergeConfiguration(schema: KindSchema, object: KubeObject, configuration: Readonly<Record<string, unknown>>): KubeObject {
+  const type = getMergeType(schema);
+  const plain = withoutViews(type);
+  const findings = validate(plain, configuration, false);
+  if (findings.length > 0) throw new ApplyConfigurationError(`failed to convert patch object to typed object: ${formatTypeErrors(findings)}`);
+  const whole = findAtomicPaths(plain, configuration, "");
+  if (whole.length > 0) throw new ApplyConfigurationError(`invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${whole.join(", ")}`);
+  try {
+    return merge(plain, type.go ? goView(type, object) : object, configuration) as KubeObject;
+  } catch (error) {
+    throw error instanceof MergeError ? new ApplyConfigurationError(`failed to merge patch: ${formatTypeErrors(error.findings)}`) : error;
+  }
+}

@@ -1,0 +1,81 @@
+/** Checks whether stored objects fit their types, before their fields are named. */
+import type { KubeObject } from "../../../../api/kinds/object.js";
+import { getOwnValue } from "../../../codec/specials.js";
+import { isObject } from "../../../../api/kinds/go-fmt.js";
+import type { ListType, MapType, MergeScalar, MergeType } from "./types.js";
+import { fieldType, formOf, goView } from "./values.js";
+import { checkScalar, type TypeValidationError, validate } from "./walks.js";
+
+const mayMismatchCache = new WeakMap<MergeType, boolean>();
+
+/** Go structs always fit, except for lists whose items may lack their keys: `secrets: [{}]` of a ServiceAccount. */
+function mayMismatch(type: MergeType): boolean {
+  const known = mayMismatchCache.get(type);
+  if (known !== undefined) return known;
+  // types may be recursive
+  mayMismatchCache.set(type, false);
+  const { list, map } = type;
+  const nameless = (key: string): boolean => {
+    const field = list?.of.map?.fields.get(key);
+    return field?.view !== undefined && field.view(undefined) === undefined && field.default === undefined;
+  };
+  const found =
+    (list !== undefined && ((!list.atomic && list.keys.length > 0 && list.keys.every(nameless)) || mayMismatch(list.of))) ||
+    (map !== undefined && ([...map.fields.values()].some((field) => mayMismatch(field.type)) || (map.of !== undefined && mayMismatch(map.of))));
+  mayMismatchCache.set(type, found);
+  return found;
+}
+
+/** Whether a Go struct has a list item without a name. Only lists where this is possible are checked. */
+function hasItemWithoutKey(type: MergeType, v: unknown): boolean {
+  if (typeof v !== "object" || v === null || !mayMismatch(type)) return false;
+  if (Array.isArray(v)) {
+    const { atomic, keys, of } = type.list as ListType;
+    const isMissing = (item: unknown, key: string): boolean => {
+      const field = of.map?.fields.get(key);
+      const value = isObject(item) ? getOwnValue(item, key) : undefined;
+      return (field?.view ? field.view(value) : value) === undefined && field?.default === undefined;
+    };
+    return v.some((item) => (!atomic && keys.length > 0 && keys.every((key) => isMissing(item, key))) || hasItemWithoutKey(of, item));
+  }
+  for (const name in v) {
+    const of = type.map && fieldType(type.map, name);
+    if (of && hasItemWithoutKey(of, (v as Readonly<Record<string, unknown>>)[name])) return true;
+  }
+  return false;
+}
+
+/** A fast check whether a value fits its type: most values do. */
+function matchesType(type: MergeType, v: unknown): boolean {
+  if (v === undefined || v === null) return true;
+  switch (formOf(type, v)) {
+    case "scalar":
+      return checkScalar(type.scalar as MergeScalar, v) === undefined;
+    case "list": {
+      const { atomic, keys, of } = type.list as ListType;
+      const isTold = (item: unknown): boolean =>
+        atomic || (keys.length > 0 ? isObject(item) && getOwnValue(item, keys[0] as string) !== undefined : typeof item !== "object");
+      return Array.isArray(v) && v.every((item) => isTold(item) && matchesType(of, item));
+    }
+    case "map": {
+      if (!isObject(v)) return false;
+      for (const name in v) {
+        if (v[name] === undefined) continue;
+        const of = fieldType(type.map as MapType, name);
+        if (!of || !matchesType(of, v[name])) return false;
+      }
+      return true;
+    }
+    default:
+      return false;
+  }
+}
+
+/** The parts of an object that do not fit its type; duplicates are allowed. The metadata of custom objects is a Go struct, so it always fits. */
+export function findTypeMismatches(type: MergeType, object: KubeObject): TypeValidationError[] {
+  if (!type.go) {
+    const judged = { ...object, metadata: undefined };
+    return matchesType(type, judged) ? [] : validate(type, judged, true);
+  }
+  return hasItemWithoutKey(type, object) ? validate(type, goView(type, object), true) : [];
+}

@@ -1,0 +1,57 @@
+import { define } from "../../../api/machinery/exact.js";
+import { badRequest } from "../../errors.js";
+import { isObject, jsonKind } from "../../../api/kinds/go-fmt.js";
+import { checkNumbers, type PatchDecoding, patchValue } from "./json-patch.js";
+import type { PatchDocument } from "./apply/values.js";
+
+/**
+ * Applies an RFC 7386 patch as evanphx/json-patch v4 does, and returns the patched document; the given one is not modified, and shares its unchanged parts.
+ * Nulls are dropped from added values, also within lists. Throws a 400 for a patch that is not a JSON object (without validation an array replaces the
+ * document, as upstream).
+ */
+export function applyMergePatch<T>(doc: T, patch: unknown, options: PatchDecoding = {}): T {
+  const ignore = options.fieldValidation === "Ignore";
+  const p = ignore ? readUnchecked(patch) : patchValue(patch, "error decoding patch: ");
+  if (!ignore) checkNumbers(p, "error decoding patch: ", "value");
+  if (isObject(p)) return merge(doc as PatchDocument, p) as T;
+  if (p !== null && p !== undefined && !ignore) {
+    throw badRequest(`error decoding patch: json: cannot unmarshal ${jsonKind(p)} into Go value of type map[string]interface {}`);
+  }
+  if (Array.isArray(p)) return withoutNulls(p) as T;
+  throw badRequest("Invalid JSON Patch");
+}
+
+/** Without validation, upstream's library is the first to parse the patch, and has one error for everything that it cannot parse. */
+function readUnchecked(patch: unknown): unknown {
+  try {
+    return patchValue(patch, "");
+  } catch {
+    throw badRequest("Invalid JSON Patch");
+  }
+}
+
+function merge(doc: PatchDocument, patch: PatchDocument): PatchDocument {
+  const out = { ...doc };
+  for (const [key, v] of Object.entries(patch)) {
+    if (v === undefined) continue;
+    if (v === null) {
+      // deleting a missing key takes longer than checking for it
+      if (Object.hasOwn(out, key)) delete out[key];
+      continue;
+    }
+    const current = Object.hasOwn(out, key) ? out[key] : undefined;
+    // upstream keeps the nulls in a list that replaces a map, and drops all others
+    if (isObject(current)) define(out, key, isObject(v) ? merge(current, v) : v);
+    else define(out, key, withoutNulls(v));
+  }
+  return out;
+}
+
+/** A value without null fields in its maps; null items of lists stay. */
+export function withoutNulls(v: unknown): unknown {
+  if (Array.isArray(v)) return v.map(withoutNulls);
+  if (!isObject(v)) return v;
+  const out: PatchDocument = {};
+  for (const [key, item] of Object.entries(v)) if (item !== null && item !== undefined) define(out, key, withoutNulls(item));
+  return out;
+}

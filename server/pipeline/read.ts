@@ -1,0 +1,52 @@
+/** Reads kinds that need a conversion webhook. For all other kinds these are the plain reads. */
+import { isConvertedOutside, type Kind, storageKey } from "../../api/kinds/kind.js";
+import type { KeyValue, StoreListOptions, ListResult, Store } from "../../storage/store.js";
+import { retryWhilePending } from "./deciding.js";
+import { convertUncached } from "./objects.js";
+import type { Services, RequestTarget } from "./types.js";
+
+/** The state at the first read: it does not change while the request waits for a webhook. */
+function snapshotStore(store: Store): Store {
+  const entries = new Map<string, KeyValue | undefined>();
+  const lists = new Map<string, ListResult>();
+  const { revision, compacted } = store;
+  return {
+    revision,
+    compacted,
+    get(key) {
+      if (!entries.has(key)) entries.set(key, store.get(key));
+      return entries.get(key);
+    },
+    list(prefix, options: StoreListOptions = {}) {
+      const asked = JSON.stringify([prefix, options]);
+      const known = lists.get(asked) ?? store.list(prefix, options);
+      lists.set(asked, known);
+      return known;
+    },
+    count: (prefix) => store.count(prefix),
+    write: (key, decide) => store.write(key, decide),
+    watch: (options) => store.watch(options),
+    compact: (to) => store.compact(to),
+    fork: () => store.fork(),
+    close: () => store.close(),
+  };
+}
+
+/** Runs a read when the objects are up to date, and repeats it until all of them are converted. */
+export function read<T>(services: Services, kind: Kind, run: (services: Services) => T, namespace = ""): T | Promise<T> {
+  const late = services.late?.read(kind, namespace);
+  if (late) return late.then(() => run(services));
+  if (!isConvertedOutside(kind)) return run(services);
+  const still = { ...services, store: snapshotStore(services.store) };
+  return retryWhilePending(() => run(still), services.outside);
+}
+
+/**
+ * The same for one object, which is converted again each time: upstream caches converted objects for lists and watches, but reads a single object from etcd,
+ * also before it deletes one. So a developer of a webhook sees its current behaviour. Source: apiserver pkg/storage/cacher/delegator.go Get.
+ */
+export function readOne<T>(services: Services, { kind, namespace, name }: RequestTarget, run: (services: Services) => T): T | Promise<T> {
+  if (!isConvertedOutside(kind)) return read(services, kind, run, namespace);
+  const entry = services.store.get(storageKey(kind, namespace, name));
+  return entry ? convertUncached(entry, kind).then(() => read(services, kind, run)) : run(services);
+}

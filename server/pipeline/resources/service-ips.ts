@@ -1,0 +1,93 @@
+/**
+ * Cluster IPs: the addresses in the networks of ServiceCIDRs. Only single-stack IPv4.
+ * Source: pkg/registry/core/service/ipallocator (cidrallocator.go, ipallocator.go).
+ */
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { cidrText, parseCIDRSloppy, parseIPSloppy } from "../../../api/machinery/ip.js";
+
+/** An IPv4 network for cluster IPs; several ServiceCIDRs may contain it. Addresses are numbers. */
+export interface AddressRange {
+  readonly cidr: string;
+  readonly ready: boolean;
+  /** Without the network's own address and its broadcast address. */
+  readonly first: number;
+  readonly last: number;
+  /** Addresses before this one are reserved for Services that name their address. */
+  readonly dynamic: number;
+}
+
+/** Why an address cannot be allocated, with the allocators' texts. */
+export const MISMATCHED = "the provided network does not match the current range";
+export const ALLOCATED = "provided IP is already allocated";
+export const NOT_READY = "allocator not ready";
+export const notInRange = (ip: string, range: AddressRange): string =>
+  `the provided IP (${ip}) is not in the valid range. The range of valid IPs is ${range.cidr}`;
+
+/** An IPv4 address as a number, undefined for other text. */
+export function addressNumber(text: string): number | undefined {
+  const ip = parseIPSloppy(text);
+  return ip?.is4 ? numberOf(ip.bytes) : undefined;
+}
+const numberOf = (bytes: readonly number[]): number => bytes.slice(12).reduce((n, byte) => n * 256 + byte, 0);
+
+/** The address in its canonical text. */
+const addressText = (n: number): string => [24, 16, 8, 0].map((shift) => Math.floor(n / 2 ** shift) % 256).join(".");
+
+/** The nth address of a network, for the fixed addresses of a cluster's first Services. */
+export const serviceAddress = (cidr: string, n: number): string => addressText(numberOf(parseCIDRSloppy(cidr)?.network ?? []) + n);
+
+/** min(max(16, size/16), 256), but none in a range of at most 16 addresses. Source: calculateRangeOffset. */
+const staticBand = (size: number): number => (size <= 16 ? 0 : Math.min(256, Math.max(16, Math.floor(size / 16))));
+
+/** A ServiceCIDR provides addresses unless its Ready condition is false, or it is being deleted. Source: isReady, syncAllocators. */
+function isReady(object: KubeObject): boolean {
+  if (object.metadata.deletionTimestamp) return false;
+  const conditions: readonly { type?: string; status?: string }[] = object.status?.conditions ?? [];
+  const ready = conditions.find((condition) => condition.type === "Ready");
+  return ready === undefined || ready.status === "True";
+}
+
+/** The IPv4 networks of these ServiceCIDRs, without duplicates, in order; a network is ready if one of its ServiceCIDRs is. */
+export function addressRanges(serviceCIDRs: readonly KubeObject[]): AddressRange[] {
+  const out = new Map<string, AddressRange>();
+  for (const object of serviceCIDRs) {
+    for (const text of (object.spec?.cidrs ?? []) as string[]) {
+      const cidr = parseCIDRSloppy(text);
+      if (cidr?.bits !== 32) continue;
+      const ready = isReady(object) || (out.get(text)?.ready ?? false);
+      const network = numberOf(cidr.network);
+      const size = 2 ** (32 - cidr.prefix);
+      out.set(text, { cidr: cidrText(cidr), ready, first: network + 1, last: network + size - 2, dynamic: network + 1 + staticBand(size) });
+    }
+  }
+  return [...out.values()];
+}
+
+export const rangeContains = (range: AddressRange, address: number): boolean => address >= range.first && address <= range.last;
+
+/** A free address in one range: a random one in its dynamic part, otherwise one in its static part; undefined when it is full. */
+function pickFreeAddressInRange({ first, last, dynamic }: AddressRange, taken: (address: string) => boolean, random: () => number): string | undefined {
+  const parts: readonly (readonly [number, number])[] = [
+    [dynamic, last - dynamic + 1],
+    [first, dynamic - first],
+  ];
+  for (const [base, size] of parts) {
+    const start = Math.floor(random() * size);
+    for (let i = 0; i < size; i++) {
+      const text = addressText(base + ((start + i) % size));
+      if (!taken(text)) return text;
+    }
+  }
+  return undefined;
+}
+
+/** A free address in any ready range, beginning with a random one. Undefined when all are full. */
+export function pickFreeAddress(ranges: readonly AddressRange[], taken: (address: string) => boolean, random: () => number): string | undefined {
+  const ready = ranges.filter((range) => range.ready);
+  const start = ready.length > 1 ? Math.floor(random() * ready.length) : 0;
+  for (let i = 0; i < ready.length; i++) {
+    const found = pickFreeAddressInRange(ready[(start + i) % ready.length] as AddressRange, taken, random);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}

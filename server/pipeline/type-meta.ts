@@ -1,0 +1,17 @@
+import { type FieldError, invalid as invalidField } from "../../api/machinery/field.js";
+import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { invalid } from "../errors.js";
+
+/**
+ * A custom object contains its apiVersion and kind, and is refused when these are wrong; objects of built-in kinds were decoded as the expected type. Source:
+ * pkg/registry/customresource/validator.go ValidateTypeMeta.
+ */
+export function checkTypeMeta(kind: Kind, object: KubeObject): void {
+  if (kind.schema.builtIn) return;
+  const must = (field: "kind" | "apiVersion", wanted: string): FieldError[] =>
+    object[field] === wanted ? [] : [invalidField(field, object[field] ?? "", `must be ${wanted}`)];
+  const errors = [...must("kind", kind.kind), ...must("apiVersion", apiVersionOf(kind))];
+  const [group = ""] = (object.apiVersion ?? "").split("/");
+  if (errors.length > 0) throw invalid({ group, kind: object.kind ?? "" }, object.metadata?.name ?? "", errors);
+}

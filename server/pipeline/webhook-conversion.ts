@@ -1,0 +1,44 @@
+/** Conversions by webhooks: how requests call them. The callers cache the answers. */
+import { apiVersionOf, type Conversion, type Kind, type Versions } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import { storedText } from "../codec/encode.js";
+import type { DecisionServices } from "./types.js";
+
+/** The number of objects that one request converts at the same time. */
+const MAX_CONCURRENCY = 16;
+
+/** Calls a function for many items at the same time, until one fails. */
+export async function forEachConcurrently<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
+  let next = 0;
+  const work = async (): Promise<void> => {
+    while (next < items.length) await run(items[next++] as T);
+  };
+  try {
+    await Promise.all(Array.from({ length: Math.min(MAX_CONCURRENCY, items.length) }, work));
+  } finally {
+    next = items.length;
+  }
+}
+
+/** An object with only apiVersion and kind needs no webhook. Source: webhook_converter.go isEmptyUnstructuredObject. */
+const isEmpty = (object: KubeObject): boolean => Object.keys(object).every((key) => key === "apiVersion" || key === "kind" || object[key] === undefined);
+
+/**
+ * Converts an object to another version of its custom kind, without checking its schema. The webhook gets no resourceVersion, because upstream's stored objects
+ * have none.
+ */
+export async function convertByWebhook(object: KubeObject, to: Kind): Promise<KubeObject> {
+  const { convert } = to.versions as Versions & { readonly convert: Conversion };
+  const apiVersion = apiVersionOf(to);
+  // field managers also convert parts of objects
+  if (object.metadata === undefined) return isEmpty(object) ? { ...object, apiVersion } : convert(object, apiVersion);
+  const { resourceVersion, ...metadata } = object.metadata;
+  const converted = await convert({ ...object, metadata }, apiVersion);
+  return resourceVersion === undefined ? converted : { ...converted, metadata: { ...converted.metadata, resourceVersion } };
+}
+
+/** The same for a decision, which ends here when it has no answer yet. */
+export function convertInDecision(services: Pick<DecisionServices, "answers">, object: KubeObject, to: Kind): KubeObject {
+  const text = `${apiVersionOf(to)} ${storedText(object)}`;
+  return services.answers([{ text, ask: () => convertByWebhook(object, to) }])[0] as KubeObject;
+}

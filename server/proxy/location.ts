@@ -1,0 +1,94 @@
+/**
+ * Finds the address of the target. Sources: ResourceLocation in pkg/registry/core/pod/strategy.go, pkg/registry/core/service/storage/storage.go and
+ * pkg/registry/core/node/strategy.go.
+ */
+import { endpoints as ENDPOINTS } from "../../api/kinds/core/endpoints/index.js";
+import { node as NODE } from "../../api/kinds/core/node/index.js";
+import { pod as POD } from "../../api/kinds/core/pod/index.js";
+import { service as SERVICE } from "../../api/kinds/core/service/index.js";
+import { quote } from "../../api/machinery/field.js";
+import type { Kind } from "../../api/kinds/kind.js";
+import type { EndpointAddress, Endpoints, Node, Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
+import { isGlobalUnicast } from "../../api/machinery/addresses.js";
+import { type ApiError, badRequest, bareError, customError } from "../errors.js";
+import { get } from "../pipeline/get.js";
+import type { Services } from "../pipeline/types.js";
+import { type SchemeNamePort, splitSchemeNamePort } from "./names.js";
+
+export interface ProxyLocation {
+  readonly isSecure: boolean;
+  /** Without brackets. */
+  readonly address: string;
+  /** The port in the request; "" for the scheme's default. */
+  readonly port: string;
+}
+
+/** Finds the target of a request in the cluster. Throws ApiErrors. */
+type Locate = (services: Services, namespace: string, named: SchemeNamePort, id: string) => ProxyLocation;
+
+export const serviceUnavailable = (message: string): ApiError => customError(503, "ServiceUnavailable", message);
+
+const read = <T>(services: Services, kind: Kind, namespace: string, name: string): T =>
+  get(services, { kind, namespace, name, subresource: "" }).object as unknown as T;
+
+const pods: Locate = (services, namespace, { scheme, name, port }) => {
+  const { spec, status } = read<Pod>(services, POD, namespace, name);
+  const first = spec?.containers?.find(({ ports }) => ports?.length)?.ports?.[0]?.containerPort;
+  const address = status?.podIPs?.[0]?.ip ?? "";
+  if (!isGlobalUnicast(address)) throw badRequest("address not allowed");
+  return { isSecure: scheme === "https", address, port: port || String(first ?? "") };
+};
+
+/** Whether an endpoint is a pod that still has this address: only such endpoints get requests. */
+function isValidPodEndpoint(services: Services, namespace: string, { ip, targetRef }: EndpointAddress): boolean {
+  if (targetRef?.namespace !== namespace || !targetRef.name) return false;
+  const entry = services.store.get(`/registry/pods/${namespace}/${targetRef.name}`);
+  return entry !== undefined && (read<Pod>(services, POD, namespace, targetRef.name).status?.podIPs ?? []).some((one) => one.ip === ip);
+}
+
+/** All items, beginning with a random one. */
+function rotateRandomly<T>(all: readonly T[], random: () => number): readonly T[] {
+  const first = all.length > 1 ? Math.floor(random() * all.length) : 0;
+  return [...all.slice(first), ...all.slice(0, first)];
+}
+
+const services: Locate = (server, namespace, { scheme, name, port }, id) => {
+  let portName = port;
+  if (/^[+-]?\d+$/.test(port)) {
+    const found = read<Service>(server, SERVICE, namespace, name).spec?.ports?.find((one) => one.port === Number(port));
+    if (!found) throw serviceUnavailable(`no service port ${Number(port)} found for service ${quote(name)}`);
+    portName = found.name ?? "";
+  }
+  const { subsets } = read<Endpoints>(server, ENDPOINTS, namespace, name);
+  if (!subsets?.length) throw serviceUnavailable(`no endpoints available for service ${quote(name)}`);
+  const random = (): number => server.random();
+  for (const { addresses = [], ports = [] } of rotateRandomly(subsets, random)) {
+    const target = ports.find((one) => (one.name ?? "") === portName);
+    const found = target && rotateRandomly(addresses, random).find((one) => isValidPodEndpoint(server, namespace, one));
+    if (found) return { isSecure: scheme === "https", address: found.ip, port: String(target.port) };
+  }
+  throw serviceUnavailable(`no endpoints available for service ${quote(id)}`);
+};
+
+const KUBELET_PORT = 10250;
+
+const nodes: Locate = (server, _, { scheme, name, port }) => {
+  const { status } = read<Node>(server, NODE, "", name);
+  const known = status?.addresses ?? [];
+  if (known.length === 0) throw bareError("no preferred addresses found; known addresses: []");
+  // upstream prefers the node's host name, which leads to the same address
+  const { address } = known.find(({ type }) => type === "InternalIP") ?? (known[0] as { address: string });
+  const own = String(status?.daemonEndpoints?.kubeletEndpoint?.Port || KUBELET_PORT);
+  // a real kubelet uses TLS here, but this one is in the same process
+  if (port === "" || port === own) return { isSecure: false, address, port: own };
+  return { isSecure: scheme === "https", address, port };
+};
+
+const WAYS: Readonly<Record<string, Locate>> = { pods, services, nodes };
+
+/** `id`: the name with scheme and port, as in the path. */
+export function resolveProxyLocation(server: Services, resource: string, namespace: string, id: string): ProxyLocation {
+  const named = splitSchemeNamePort(id);
+  if (!named) throw badRequest(`invalid ${resource.slice(0, -1)} request ${quote(id)}`);
+  return (WAYS[resource] as Locate)(server, namespace, named, id);
+}

@@ -1,0 +1,77 @@
+/** The objects of metrics.k8s.io, computed for each request. Sources: kubernetes-sigs/metrics-server pkg/api/{pod,node}.go. */
+import { node } from "../../api/kinds/core/node/index.js";
+import { pod } from "../../api/kinds/core/pod/index.js";
+import { type Kind, storageKey, storagePrefix } from "../../api/kinds/kind.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { KeyValue } from "../../storage/store.js";
+import { notFound } from "../errors.js";
+import { decodeEntry } from "../pipeline/objects.js";
+import type { ComputedQuery, ResourceHook } from "../pipeline/resources/types.js";
+import { isKubeletReachable, computeNodeMetrics, computePodMetrics, type MetricsUsage, type UsageSource } from "./usage.js";
+
+const GROUP = "metrics.k8s.io";
+const byName = (a: KubeObject["metadata"], b: KubeObject["metadata"]): number => order(a.namespace, b.namespace) || order(a.name, b.name);
+const order = (a = "", b = ""): number => (a < b ? -1 : a > b ? 1 : 0);
+
+/** The objects that a request selects. Throws when a named one does not exist. */
+function sources(kind: Kind, { services, namespace, name, selection }: ComputedQuery): KubeObject[] {
+  const { store } = services;
+  const all = (entries: readonly KeyValue[]): KubeObject[] => entries.map((entry) => decodeEntry(entry, kind));
+  if (name !== undefined) {
+    const entry = store.get(storageKey(kind, namespace, name));
+    if (!entry) throw notFound({ group: "", resource: kind.resource }, name);
+    return all([entry]);
+  }
+  const objects = all(store.list(storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "")).entries);
+  return selection.everything ? objects : objects.filter((object) => selection.matches(object));
+}
+
+/** Throws when a named object has no metrics. */
+function requireFound(resource: string, { namespace, name }: ComputedQuery, found: readonly KubeObject[]): readonly KubeObject[] {
+  if (name !== undefined && found.length === 0) throw notFound({ group: GROUP, resource }, namespace ? `${namespace}/${name}` : name);
+  return [...found].sort((a, b) => byName(a.metadata, b.metadata));
+}
+
+const podMetrics = (source: UsageSource): ResourceHook => ({
+  computed(asked) {
+    const { store, now } = asked.services;
+    const answering = new Map<string, boolean>();
+    const isReached = (name: string): boolean => {
+      let reached = answering.get(name);
+      if (reached === undefined) {
+        const entry = store.get(storageKey(node, "", name));
+        reached = entry !== undefined && isKubeletReachable(decodeEntry(entry, node));
+        answering.set(name, reached);
+      }
+      return reached;
+    };
+    const known = sources(pod, asked).flatMap((one) => (isReached(one.spec?.nodeName ?? "") ? (computePodMetrics(one, source, now()) ?? []) : []));
+    return requireFound("podmetrics", asked, known);
+  },
+});
+
+const nodeMetrics = (source: UsageSource): ResourceHook => ({
+  computed(asked) {
+    const { store, now } = asked.services;
+    const nodes = sources(node, asked);
+    const used = new Map<string, MetricsUsage>(nodes.map(({ metadata }) => [metadata.name ?? "", { cpu: 0, memory: 0 }]));
+    for (const entry of store.list(storagePrefix(pod)).entries) {
+      const one = decodeEntry(entry, pod);
+      const before = used.get(one.spec?.nodeName ?? "");
+      if (!before) continue;
+      let { cpu, memory } = before;
+      for (const usage of source.containers(one).values()) {
+        cpu += usage.cpu;
+        memory += usage.memory;
+      }
+      used.set(one.spec.nodeName, { cpu, memory });
+    }
+    const known = nodes.flatMap((one) => computeNodeMetrics(one, used.get(one.metadata.name ?? "") as MetricsUsage, source, now()) ?? []);
+    return requireFound("nodemetrics", asked, known);
+  },
+});
+
+export const metricsHooks = (source: UsageSource): readonly (readonly [string, ResourceHook])[] => [
+  [`${GROUP}/pods`, podMetrics(source)],
+  [`${GROUP}/nodes`, nodeMetrics(source)],
+];

@@ -1,0 +1,40 @@
+import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js";
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { storageKey } from "../../api/kinds/kind.js";
+import { METRICS_API, METRICS_KINDS } from "../../api/kinds/metrics/index.js";
+import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
+import type { KeyValue, Store, Watcher } from "../../storage/store.js";
+import type { Aggregator } from "../aggregation/index.js";
+import { decodeEntry } from "../pipeline/objects.js";
+
+/**
+ * As on other clusters, metrics are served while their APIService exists and its service, if it has one, is available. A service outside of the cluster
+ * provides its own metrics.
+ */
+function isRegistered(entry: KeyValue | undefined, servers: Pick<Aggregator, "isOutside">): boolean {
+  if (!entry) return false;
+  const { spec, status } = decodeEntry(entry, apiService);
+  if (servers.isOutside(spec as APIServiceSpec)) return false;
+  return !spec?.service || (status?.conditions ?? []).some((c: { type: string; status: string }) => c.type === "Available" && c.status === "True");
+}
+
+/** Keeps the kinds of metrics.k8s.io in the catalogue while their APIService exists: without it, the cluster has no metrics-server. */
+export function serveMetrics(store: Store, catalogue: KindCatalogue, servers: Pick<Aggregator, "isOutside">): Watcher {
+  const key = storageKey(apiService, "", METRICS_API);
+  let served = false;
+  const look = (entry: KeyValue | undefined): void => {
+    const wanted = isRegistered(entry, servers);
+    if (wanted === served) return;
+    served = wanted;
+    catalogue.change(wanted ? { added: METRICS_KINDS } : { removed: METRICS_KINDS });
+  };
+  const { revision } = store;
+  look(store.get(key));
+  return store.watch({
+    prefix: key,
+    after: revision,
+    onEvents: (events) => {
+      for (const event of events) if (event.key === key) look(event.type === "put" ? event.entry : undefined);
+    },
+  });
+}

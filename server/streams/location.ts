@@ -1,0 +1,37 @@
+/** Finds the pod, container and node of a request. Source: pkg/registry/core/pod strategy.go, LogLocation and streamLocation. */
+import type { Node, Pod } from "../../api/kinds/schema/api/core.v1.js";
+import { badRequest, bareError } from "../errors.js";
+import { get } from "../pipeline/get.js";
+import type { Services } from "../pipeline/types.js";
+
+/** Throws a 404 when it does not exist. */
+export function getPod(services: Services, namespace: string, name: string): Pod {
+  const kind = services.kinds.find("", "v1", "pods");
+  if (!kind) throw new Error("pods are not served");
+  return get(services, { kind, namespace, name, subresource: "" }).object as unknown as Pod;
+}
+
+/** In upstream's order. */
+const containersOf = ({ spec }: Pod): string[] =>
+  [...(spec?.initContainers ?? []), ...(spec?.containers ?? []), ...(spec?.ephemeralContainers ?? [])].map(({ name }) => name);
+
+/** The container of the request; without a name the only one. Source: validateContainer. */
+export function resolveContainer(pod: Pod, named: string): string {
+  const name = pod.metadata?.name;
+  const all = containersOf(pod);
+  if (named) {
+    if (!all.includes(named)) throw badRequest(`container ${named} is not valid for pod ${name}`);
+    return named;
+  }
+  const [only, ...others] = pod.spec?.containers ?? [];
+  if (only && others.length === 0) return only.name;
+  throw badRequest(`a container name must be specified for pod ${name}${only ? `, choose one of: [${all.join(" ")}]` : ""}`);
+}
+
+/** The API server sends the request to the pod's node, so the node must exist and have an address. Source: NodeConnectionInfoGetter. */
+export function checkNode(services: Services, name: string): void {
+  const kind = services.kinds.find("", "v1", "nodes");
+  if (!kind) throw new Error("nodes are not served");
+  const node = get(services, { kind, namespace: "", name, subresource: "" }).object as unknown as Node;
+  if (!node.status?.addresses?.length) throw bareError("no preferred addresses found; known addresses: []");
+}

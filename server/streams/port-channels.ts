@@ -1,0 +1,44 @@
+import type { UpgradeConnection } from "../http/upgrade.js";
+import type { StreamCall } from "./call.js";
+import { Channels } from "./channels.js";
+import type { PodReference } from "./port-streams.js";
+import { pump } from "./pump.js";
+import { errorMessage } from "./errors.js";
+import { openWebSocket } from "./websocket.js";
+
+const PROTOCOLS = ["", "v4.channel.k8s.io", "v4.base64.channel.k8s.io"];
+
+/**
+ * Ports in the channels of a WebSocket, each with its own connection: two channels for every port, the first for data, the second for errors. Both begin with
+ * the number of the port. Source: portforward handleWebSocketStreams.
+ */
+export async function forwardChannels(
+  { pods, clock, open, reply }: StreamCall,
+  connection: UpgradeConnection,
+  place: PodReference,
+  ports: readonly number[],
+): Promise<void> {
+  reply.hijack();
+  const opened = await openWebSocket(reply.raw, connection, PROTOCOLS);
+  if (!opened) return;
+  const { socket, protocol } = opened;
+  const stop = (): void => socket.terminate();
+  open.add(stop);
+  socket.on("close", () => open.delete(stop));
+  const channels = new Channels(socket, 2 * ports.length, protocol, clock);
+  const forward = async (port: number, index: number): Promise<void> => {
+    const [data, error] = [2 * index, 2 * index + 1];
+    const source = channels.reader(data);
+    const number = Buffer.alloc(2);
+    number.writeUInt16LE(port);
+    channels.send(data, number);
+    channels.send(error, number);
+    try {
+      await pump({ source, sink: channels.writer(data) }, await pods.forward(place, port), clock);
+    } catch (failure) {
+      channels.send(error, Buffer.from(errorMessage(failure)));
+    }
+  };
+  await Promise.all(ports.map(forward));
+  socket.close(1000);
+}

@@ -1,0 +1,83 @@
+import type { WireClock } from "./call.js";
+import type { StreamingRuntime, ContainerReference } from "./pods.js";
+import { pump } from "./pump.js";
+import { errorMessage } from "./errors.js";
+import type { SpdyHandler } from "./spdy/connection.js";
+import type { SpdyHeaders } from "./spdy/headers.js";
+import type { SpdyStream } from "./spdy/stream.js";
+
+export type PodReference = Omit<ContainerReference, "container">;
+
+/** The timeout for the second stream of a pair. Source: DefaultStreamCreationTimeout. */
+const CREATION_MS = 30_000;
+
+interface StreamPair {
+  data?: SpdyStream;
+  error?: SpdyStream;
+  timer?: unknown;
+}
+
+/** Each connection of the client is a pair of streams: one for data, one for errors. Source: portforward httpStreamHandler. */
+export class PortStreams implements SpdyHandler {
+  private readonly pairs = new Map<string, StreamPair>();
+
+  constructor(
+    private readonly pods: StreamingRuntime,
+    private readonly place: PodReference,
+    private readonly clock: WireClock,
+  ) {}
+
+  accepts(headers: SpdyHeaders): boolean {
+    const port = headers.get("port") ?? "";
+    const type = headers.get("streamtype");
+    return /^\d{1,5}$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535 && (type === "data" || type === "error");
+  }
+
+  open(stream: SpdyStream): void {
+    const type = stream.headers.get("streamtype") as "data" | "error";
+    // old clients send no request ID, but create the error stream first and the data stream next
+    const request = stream.headers.get("requestid") || String(type === "error" ? stream.id : stream.id - 2);
+    const pair = this.pairs.get(request) ?? this.begin(request);
+    if (pair[type]) {
+      pair.error?.write(`error processing stream for request ${request}: ${type} stream already assigned`);
+      return;
+    }
+    pair[type] = stream;
+    if (type === "error") stream.resume();
+    const { data, error } = pair;
+    if (!data || !error) return;
+    this.end(request);
+    void this.forward(data, error);
+  }
+
+  close(): void {
+    for (const request of this.pairs.keys()) this.end(request);
+  }
+
+  private begin(request: string): StreamPair {
+    const pair: StreamPair = {};
+    pair.timer = this.clock.setTimeout(() => {
+      this.end(request);
+      pair.error?.end(`(request=${request}) timed out waiting for streams`);
+      pair.data?.destroy();
+    }, CREATION_MS);
+    this.pairs.set(request, pair);
+    return pair;
+  }
+
+  private end(request: string): void {
+    this.clock.clearTimeout(this.pairs.get(request)?.timer);
+    this.pairs.delete(request);
+  }
+
+  private async forward(data: SpdyStream, error: SpdyStream): Promise<void> {
+    const port = Number(data.headers.get("port"));
+    try {
+      await pump({ source: data, sink: data }, await this.pods.forward(this.place, port), this.clock);
+      data.end();
+      error.end();
+    } catch (failure) {
+      error.end(errorMessage(failure), () => data.destroy());
+    }
+  }
+}

@@ -1,0 +1,57 @@
+import type { Writable } from "node:stream";
+import type { UpgradeConnection } from "../http/upgrade.js";
+import type { StreamCall } from "./call.js";
+import { Channels } from "./channels.js";
+import { outcomeText, type StreamVersion } from "./outcome.js";
+import type { StreamClient } from "./run.js";
+import { createResizeDecoder } from "./resize-decoder.js";
+import { openWebSocket, requestedProtocols } from "./websocket.js";
+
+/** Which streams a command has. */
+export interface StreamOptions {
+  readonly stdin: boolean;
+  readonly stdout: boolean;
+  readonly stderr: boolean;
+  readonly tty: boolean;
+}
+
+const [STDIN, STDOUT, STDERR, ERROR, RESIZE, CHANNELS] = [0, 1, 2, 3, 4, 5];
+const V5 = "v5.channel.k8s.io";
+/** The protocols of container runtimes. */
+const OLDER = ["", "channel.k8s.io", "base64.channel.k8s.io", "v4.channel.k8s.io", "v4.base64.channel.k8s.io"];
+
+/** A client that uses WebSocket. undefined: it was refused. Source: remotecommand createWebSocketStreams. */
+export async function socketClient(
+  { reply, open, clock }: StreamCall,
+  connection: UpgradeConnection,
+  wanted: StreamOptions,
+  command: readonly string[],
+): Promise<StreamClient | undefined> {
+  reply.hijack();
+  const opened = await openWebSocket(reply.raw, connection, requestedProtocols(reply.raw).includes(V5) ? [V5] : OLDER);
+  if (!opened) return undefined;
+  const { socket, protocol } = opened;
+  const version: StreamVersion = protocol === V5 ? 5 : protocol.startsWith("v4.") ? 4 : 1;
+  const channels = new Channels(socket, CHANNELS, protocol, clock);
+  const output = (isWanted: boolean, channel: number): Writable | undefined => (isWanted ? channels.writer(channel) : undefined);
+  const streams = {
+    stdin: wanted.stdin ? channels.reader(STDIN) : undefined,
+    stdout: output(wanted.stdout, STDOUT),
+    stderr: output(wanted.stderr, STDERR),
+  };
+  // an empty message tells the client that the connection is ready
+  channels.send(wanted.stdout ? STDOUT : wanted.stderr ? STDERR : ERROR, Buffer.alloc(0));
+  const stop = (): void => socket.terminate();
+  open.add(stop);
+  socket.on("close", () => open.delete(stop));
+  return {
+    streams,
+    onResize: (run) => channels.listen(RESIZE, createResizeDecoder(run)),
+    onClose: (run) => void socket.on("close", run),
+    finish(outcome) {
+      const text = outcomeText(outcome, version, command);
+      if (text !== undefined) channels.send(ERROR, Buffer.from(text));
+      socket.close(1000);
+    },
+  };
+}

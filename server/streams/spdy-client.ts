@@ -1,0 +1,70 @@
+import type { UpgradeConnection } from "../http/upgrade.js";
+import type { StreamCall } from "./call.js";
+import { outcomeText, type StreamVersion } from "./outcome.js";
+import type { StreamClient } from "./run.js";
+import { createResizeDecoder } from "./resize-decoder.js";
+import type { StreamOptions } from "./socket-client.js";
+import { SpdyConnection } from "./spdy/connection.js";
+import type { SpdyStream } from "./spdy/stream.js";
+import { openSpdy } from "./spdy/upgrade.js";
+
+const PROTOCOLS = ["v4.channel.k8s.io", "v3.channel.k8s.io", "v2.channel.k8s.io", "channel.k8s.io"];
+const TYPES = ["error", "stdin", "stdout", "stderr", "resize"] as const;
+type StreamType = (typeof TYPES)[number];
+/** The timeout for the client to create its streams. Source: DefaultStreamCreationTimeout. */
+const CREATION_MS = 30_000;
+
+/** A client that uses SPDY, with all streams that its command needs. undefined: it was refused, has disconnected, or took too long. */
+export function spdyClient(
+  call: StreamCall,
+  connection: UpgradeConnection,
+  wanted: StreamOptions,
+  command: readonly string[],
+): Promise<StreamClient | undefined> {
+  const opened = openSpdy(call, connection, PROTOCOLS);
+  if (!opened) return Promise.resolve(undefined);
+  const { wire, protocol } = opened;
+  const version = (PROTOCOLS.length - PROTOCOLS.indexOf(protocol)) as StreamVersion;
+  const needed: Readonly<Record<StreamType, boolean>> = { error: true, ...wanted, resize: wanted.tty && version >= 3 };
+  const streams = new Map<string, SpdyStream>();
+  const closing: (() => void)[] = [];
+  const { clock, open } = call;
+  return new Promise((resolve) => {
+    const timer = clock.setTimeout(() => spdy.close(), CREATION_MS);
+    const stop = (): void => void wire.destroy();
+    open.add(stop);
+    wire.on("close", () => {
+      open.delete(stop);
+      clock.clearTimeout(timer);
+      resolve(undefined);
+    });
+    const spdy = new SpdyConnection(
+      wire,
+      {
+        accepts: () => true,
+        open(stream) {
+          const type = stream.headers.get("streamtype") ?? "";
+          // the client's data on all other streams is discarded
+          if (type !== "stdin" && type !== "resize") stream.resume();
+          streams.set(type, stream);
+          if (!TYPES.every((name) => !needed[name] || streams.has(name))) return;
+          clock.clearTimeout(timer);
+          resolve(client);
+        },
+        close: () => {
+          for (const run of closing) run();
+        },
+      },
+      clock,
+    );
+    const of = (type: StreamType): SpdyStream | undefined => (needed[type] ? streams.get(type) : undefined);
+    const client: StreamClient = {
+      get streams() {
+        return { stdin: of("stdin"), stdout: of("stdout"), stderr: of("stderr") };
+      },
+      onResize: (run) => void of("resize")?.on("data", createResizeDecoder(run)),
+      onClose: (run) => void closing.push(run),
+      finish: (outcome) => void streams.get("error")?.end(outcomeText(outcome, version, command) ?? "", () => spdy.close()),
+    };
+  });
+}

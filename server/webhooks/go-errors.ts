@@ -1,0 +1,65 @@
+/** Translates Node's errors into Go's: the text of a failed request to a webhook. Sources: Go's net, crypto/tls, net/http ReadResponse. */
+import { quote } from "../../api/machinery/field.js";
+
+const CONNECTING: Readonly<Record<string, string>> = {
+  ECONNREFUSED: "connect: connection refused",
+  EHOSTUNREACH: "connect: no route to host",
+  ENETUNREACH: "connect: network is unreachable",
+  ETIMEDOUT: "i/o timeout",
+};
+
+/** Node's additional fields in errors. If a name has several addresses, there is one error for each. */
+interface SocketFailure extends NodeJS.ErrnoException {
+  readonly reason?: string;
+  readonly address?: string;
+  readonly port?: number;
+  readonly errors?: readonly SocketFailure[];
+  /** The bytes that the parser did not accept. */
+  readonly rawPacket?: Buffer;
+}
+
+/** Both ends of a connection, as Go prints them. */
+export const formatSocketAddresses = (socket: { localAddress?: string; localPort?: number; remoteAddress?: string; remotePort?: number }): string =>
+  socket.remoteAddress === undefined ? "" : `${at(socket.localAddress, socket.localPort)}->${at(socket.remoteAddress, socket.remotePort)}`;
+
+const at = (address = "", port = 0): string => `${address.includes(":") ? `[${address}]` : address}:${port}`;
+
+/** The error of a request without an answer, without the prefix `Post "…": `. `host` is the name that was looked up, `ends` are both ends of the connection. */
+export function goError(failure: NodeJS.ErrnoException, host: string, ends: string): string {
+  const { errors: [first = failure as SocketFailure] = [] } = failure as SocketFailure;
+  const { code = "", message, syscall, address = host, port, reason, rawPacket } = first;
+  if (syscall === "connect" && Object.hasOwn(CONNECTING, code)) return `dial tcp ${at(address, port)}: ${CONNECTING[code]}`;
+  if (syscall === "getaddrinfo") return `dial tcp: lookup ${host}: no such host`;
+  if (code === "ECONNRESET" && syscall === "read" && ends) return `read tcp ${ends}: read: connection reset by peer`;
+  if (code === "ECONNRESET" || code === "EPIPE") return "EOF";
+  if (/wrong version number|http request|packet length too long/i.test(message)) return "http: server gave HTTP response to HTTPS client";
+  if (code.startsWith("ERR_SSL_") || code === "EPROTO") return `remote error: tls: ${ALERTS[code] ?? (reason ?? message).toLowerCase()}`;
+  if (code === "HPE_HEADER_OVERFLOW") return `${BROKEN}net/http: server response headers exceeded ${MAX_HEADER_BYTES} bytes; aborted`;
+  return code.startsWith("HPE_") ? BROKEN + malformed(rawPacket?.toString("latin1") ?? "") : message;
+}
+
+const BROKEN = "net/http: HTTP/1.x transport connection broken: ";
+
+/** The maximum size of an answer's headers. Go accepts ten times as much, which would block Node for a second. */
+export const MAX_HEADER_BYTES = 1024 * 1024;
+
+/** Go's names of TLS alerts, where OpenSSL's differ. */
+const ALERTS: Readonly<Record<string, string>> = {
+  ERR_SSL_TLSV1_ALERT_PROTOCOL_VERSION: "protocol version not supported",
+  ERR_SSL_TLSV1_ALERT_NO_APPLICATION_PROTOCOL: "no application protocol",
+  ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED: "certificate required",
+  ERR_SSL_SSLV3_ALERT_HANDSHAKE_FAILURE: "handshake failure",
+  ERR_SSL_TLSV1_UNRECOGNIZED_NAME: "unrecognized name",
+  ERR_SSL_TLSV1_ALERT_INTERNAL_ERROR: "internal error",
+};
+
+/** The error in the first lines of an answer. */
+function malformed(text: string): string {
+  const [first = "", ...headers] = text.split(/\r?\n/);
+  const [, version = "", code = ""] = /^(\S*) +(\S*)/.exec(first) ?? [];
+  if (!first.includes(" ")) return `malformed HTTP response ${quote(first)}`;
+  if (!/^\d{3}$/.test(code)) return `malformed HTTP status code ${quote(code)}`;
+  if (!/^HTTP\/\d\.\d$/.test(version)) return `malformed HTTP version ${quote(version)}`;
+  const bare = headers.slice(0, headers.indexOf("")).find((line) => !line.includes(":"));
+  return bare === undefined ? `malformed HTTP response ${quote(first)}` : `malformed MIME header: missing colon: ${quote(bare)}`;
+}

@@ -1,0 +1,19 @@
+/** Serves etcd's API for a store, for users who want to see the stored data, and for backups. */
+import type { Socket } from "node:net";
+import { type GrpcTls, takeGrpc } from "../../api/grpc/server.js";
+import { createKvService } from "./kv.js";
+import { createMaintenanceService, createClusterService } from "./maintenance.js";
+import type { EtcdOptions } from "./types.js";
+import { createWatchHandler } from "./watch.js";
+
+export { invalidValue } from "./errors.js";
+export { readSnapshot } from "./snapshot.js";
+export type { ValueCodec } from "./types.js";
+
+/** Handles the connections of clients, which must show a certificate. */
+export const createEtcd = (options: EtcdOptions & { readonly tls: GrpcTls }): { enter(socket: Socket): void; stop(): void } =>
+  takeGrpc({
+    services: [createKvService(options), createWatchHandler(options), createClusterService(options), createMaintenanceService(options)],
+    serving: () => true,
+    tls: options.tls,
+  });

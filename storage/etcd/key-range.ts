@@ -1,0 +1,58 @@
+/** Reads the key ranges of etcd's clients: one key, or all between two. */
+import { isUtf8 } from "node:buffer";
+import type { KeyValue, StoreListOptions, ListResult } from "../store.js";
+import { emptyKey, invalidUtf8Key } from "./errors.js";
+
+/** The keys of a request: one, or all from `key` up to `rangeEnd`. */
+interface KeyRange {
+  readonly key: Uint8Array;
+  readonly rangeEnd: Uint8Array;
+}
+
+/** A store, or the draft of a write, which only shows the latest state. */
+interface RangeSource {
+  get(key: string): KeyValue | undefined;
+  list(prefix: string, options?: StoreListOptions): Pick<ListResult, "entries">;
+}
+
+export function decodeKey(key: Uint8Array): string {
+  if (key.length === 0) throw emptyKey();
+  if (!isUtf8(key)) throw invalidUtf8Key();
+  return Buffer.from(key.buffer, key.byteOffset, key.length).toString();
+}
+
+/** An end of `\0` means up to the last key. */
+const isUnbounded = (end: Uint8Array): boolean => end.length === 1 && end[0] === 0;
+
+/** Whether a range is a prefix: its end is the same text, with the last byte one higher. */
+const isPrefix = ({ key, rangeEnd }: KeyRange): boolean =>
+  key.length > 0 && rangeEnd.length === key.length && rangeEnd.every((byte, i) => byte === key[i] + Number(i === key.length - 1));
+
+/** The common prefix of all keys in the range, without an incomplete character. */
+export function rangePrefix(range: KeyRange): string {
+  const { key, rangeEnd } = range;
+  if (rangeEnd.length === 0 || isPrefix(range)) return decodeKey(key);
+  let length = 0;
+  while (length < key.length && key[length] === rangeEnd[length]) length++;
+  while (length > 0 && !isUtf8(key.subarray(0, length))) length--;
+  return Buffer.from(key.subarray(0, length)).toString();
+}
+
+export function rangeContains({ key, rangeEnd }: KeyRange, one: string): boolean {
+  const bytes = Buffer.from(one);
+  if (rangeEnd.length === 0) return bytes.equals(key);
+  return bytes.compare(key) >= 0 && (isUnbounded(rangeEnd) || bytes.compare(rangeEnd) < 0);
+}
+
+/** The entries of a range, sorted by key. Throws the store's error for a revision that it does not have. */
+export function readRange(from: RangeSource, range: KeyRange, at?: number): readonly KeyValue[] {
+  const { key, rangeEnd } = range;
+  if (rangeEnd.length === 0) {
+    const name = decodeKey(key);
+    // the key itself comes first among all keys that begin with it
+    const found = at === undefined ? from.get(name) : from.list(name, { at, limit: 1 }).entries[0];
+    return found?.key === name ? [found] : [];
+  }
+  const { entries } = from.list(rangePrefix(range), { at });
+  return isPrefix(range) ? entries : entries.filter((entry) => rangeContains(range, entry.key));
+}

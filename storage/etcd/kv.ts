@@ -1,0 +1,95 @@
+import { create } from "@bufbuild/protobuf";
+import { DeleteRangeResponseSchema, KV, PutResponseSchema, type ResponseOp, TxnResponseSchema } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import type { handleUnaryCall } from "../../api/grpc/server.js";
+import { type GrpcService, implement } from "../../api/grpc/service.js";
+import { asEtcdError, compacted, leaseNotFound, leasesUnsupported, tooManyOperations } from "./errors.js";
+import { responseHeader, toKeyValueMessage } from "./header.js";
+import { type TxnOperation, type TxnPlan, planTxn, collectPuts, type OperationPlan, type PutValues } from "./plan.js";
+import { executeRange } from "./range.js";
+import { decodeKey } from "./key-range.js";
+import type { EtcdOptions } from "./types.js";
+
+/** Source: etcd embed.DefaultMaxTxnOps. */
+const MAX_TXN_OPS = 128;
+
+/** Makes a gRPC method from a function that returns a promise. */
+export const unary =
+  <Input, Output>(run: (request: Input) => Promise<Output> | Output): handleUnaryCall<Input, Output> =>
+  async (call, callback) => {
+    try {
+      callback(null, await run(call.request));
+    } catch (error) {
+      callback(asEtcdError(error));
+    }
+  };
+
+/** Reads and writes, each as one transaction. A transaction takes one revision for each key that it writes. */
+export function createKvService({ store, contents }: EtcdOptions): GrpcService {
+  async function decodePutValues(operation: TxnOperation): Promise<PutValues> {
+    const puts = collectPuts(operation);
+    for (const { lease, ignoreLease, ignoreValue } of puts) {
+      if (lease !== 0n) throw leaseNotFound();
+      if (ignoreLease || ignoreValue) throw leasesUnsupported();
+    }
+    return new Map(await Promise.all(puts.map(async (put) => [put, await contents.fromEtcdValue(decodeKey(put.key), Buffer.from(put.value))] as const)));
+  }
+
+  /** Resolves to the revision after the operation. */
+  async function applyOperation(operation: TxnOperation): Promise<TxnPlan & { readonly revision: number }> {
+    const values = await decodePutValues(operation);
+    for (;;) {
+      // all other writes are added to the last one, so its key must be known before
+      const first = planTxn(operation, store, values, contents);
+      const last = first.writes.at(-1);
+      if (!last) return { ...first, revision: store.revision };
+      let plan: TxnPlan | undefined;
+      const { revision } = await store.write(last.key, (_, draft) => {
+        const now = planTxn(operation, draft, values, contents);
+        plan = now.writes.at(-1)?.key === last.key ? now : undefined;
+        if (!plan) return { action: "none" };
+        for (const { key, decision } of now.writes.slice(0, -1)) draft.alsoWrite(key, () => decision);
+        return (now.writes.at(-1) ?? last).decision;
+      });
+      if (plan) return { ...plan, revision };
+    }
+  }
+
+  /** `before`: the revision before the first write. */
+  const buildResponse = (step: OperationPlan, before: number, revision: number): ResponseOp["response"] => {
+    const header = responseHeader(revision);
+    switch (step.op) {
+      case "range":
+        return { case: "responseRange", value: executeRange(store, contents, step.request, before + step.after) };
+      case "put":
+        return { case: "responsePut", value: create(PutResponseSchema, { header, prevKv: step.previous && toKeyValueMessage(step.previous, contents) }) };
+      case "delete": {
+        const prevKvs = step.shows ? step.deleted.map((entry) => toKeyValueMessage(entry, contents)) : [];
+        return { case: "responseDeleteRange", value: create(DeleteRangeResponseSchema, { header, deleted: BigInt(step.deleted.length), prevKvs }) };
+      }
+      case "txn": {
+        const responses = step.steps.map((one) => ({ response: buildResponse(one, before, revision) }));
+        return { case: "responseTxn", value: create(TxnResponseSchema, { header, succeeded: step.succeeded, responses }) };
+      }
+    }
+  };
+  /** `Output`: the response type that belongs to the operation. */
+  const run = async <Output>(operation: TxnOperation): Promise<Output> => {
+    const { step, writes, revision } = await applyOperation(operation);
+    return buildResponse(step, revision - writes.length, revision).value as Output;
+  };
+
+  return implement(KV, {
+    range: unary((request) => executeRange(store, contents, request)),
+    put: unary((value) => run({ case: "requestPut", value })),
+    deleteRange: unary((value) => run({ case: "requestDeleteRange", value })),
+    txn: unary((value) => {
+      if (Math.max(value.compare.length, value.success.length, value.failure.length) > MAX_TXN_OPS) throw tooManyOperations();
+      return run({ case: "requestTxn", value });
+    }),
+    compact: unary(async ({ revision }) => {
+      if (Number(revision) <= store.compacted) throw compacted();
+      await store.compact(Number(revision));
+      return { header: responseHeader(store.revision) };
+    }),
+  });
+}

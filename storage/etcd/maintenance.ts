@@ -1,0 +1,61 @@
+import { once } from "node:events";
+import { Cluster, Maintenance } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import { type GrpcHandler, type GrpcService, implement } from "../../api/grpc/service.js";
+import { asEtcdError } from "./errors.js";
+import { ETCD_VERSION, responseHeader, MEMBER } from "./header.js";
+import { unary } from "./kv.js";
+import { snapshotChecksum, STORAGE_VERSION, writeSnapshot } from "./snapshot.js";
+import type { EtcdOptions } from "./types.js";
+
+/** Source: etcdserver/api/v3rpc/maintenance.go snapshotSendBufferSize. */
+const SNAPSHOT_CHUNK_BYTES = 32 * 1024;
+/** The largest size of an etcd. Source: server/storage/quota.go DefaultQuotaBytes. */
+const QUOTA_BYTES = 2n * 1024n ** 3n;
+
+export function createMaintenanceService({ store, contents, size }: EtcdOptions): GrpcService {
+  const header = () => responseHeader(store.revision);
+  const snapshot: GrpcHandler<typeof Maintenance.method.snapshot> = async (call) => {
+    try {
+      const file = writeSnapshot(store, contents);
+      const said = header();
+      const send = async (blob: Buffer, left: number): Promise<void> => {
+        const piece = { header: said, blob, remainingBytes: BigInt(left), version: STORAGE_VERSION };
+        if (!call.write(piece) && !call.cancelled) await Promise.race([once(call, "drain"), once(call, "cancelled")]);
+      };
+      for (let at = 0; at < file.length && !call.cancelled; at += SNAPSHOT_CHUNK_BYTES) await send(file.subarray(at, at + SNAPSHOT_CHUNK_BYTES), Math.max(file.length - at - SNAPSHOT_CHUNK_BYTES, 0));
+      await send(snapshotChecksum(file), 0);
+      call.end();
+    } catch (error) {
+      if (!call.cancelled) call.emit("error", asEtcdError(error));
+    }
+  };
+  return implement(Maintenance, {
+    // there are no alarms, which report a full quota or a member that differs from the others
+    alarm: unary(() => ({ header: header() })),
+    defragment: unary(() => ({ header: header() })),
+    status: unary(() => {
+      const [bytes, index] = [BigInt(size()), BigInt(store.revision)];
+      return {
+        header: header(),
+        version: ETCD_VERSION,
+        dbSize: bytes,
+        dbSizeInUse: bytes,
+        leader: MEMBER.memberId,
+        raftIndex: index,
+        raftAppliedIndex: index,
+        raftTerm: MEMBER.term,
+        storageVersion: STORAGE_VERSION,
+        dbSizeQuota: QUOTA_BYTES,
+      };
+    }),
+    snapshot,
+  });
+}
+
+export const createClusterService = ({ store, url }: EtcdOptions): GrpcService =>
+  implement(Cluster, {
+    memberList: unary(() => {
+      const member = { ID: MEMBER.memberId, name: MEMBER.name, peerURLs: ["http://localhost:2380"], clientURLs: [url()] };
+      return { header: responseHeader(store.revision), members: [member] };
+    }),
+  });

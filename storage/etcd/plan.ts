@@ -1,0 +1,95 @@
+/** Plans what a transaction changes. It is decided on the latest state, so a plan may be made more than once. */
+import type { WriteDecision, EncodedValue, KeyValue, StoreView } from "../store.js";
+import type { Compare, PutRequest, RangeRequest, RequestOp, TxnRequest } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import { duplicateKey, keyNotFound } from "./errors.js";
+import { keyVersion } from "./header.js";
+import { readRange, decodeKey } from "./key-range.js";
+import type { ValueCodec } from "./types.js";
+
+export type TxnOperation = RequestOp["request"];
+
+interface TxnWrite {
+  readonly key: string;
+  readonly decision: WriteDecision;
+}
+
+/** One step of the answer to an operation. */
+export type OperationPlan =
+  /** `after`: the number of writes before it. */
+  | { readonly op: "range"; readonly request: RangeRequest; readonly after: number }
+  | { readonly op: "put"; readonly previous: KeyValue | undefined }
+  | { readonly op: "delete"; readonly deleted: readonly KeyValue[]; readonly shows: boolean }
+  | { readonly op: "txn"; readonly succeeded: boolean; readonly steps: readonly OperationPlan[] };
+
+export interface TxnPlan {
+  readonly step: OperationPlan;
+  readonly writes: readonly TxnWrite[];
+}
+
+/** The encoders for the values of all puts, made before the transaction. */
+export type PutValues = ReadonlyMap<PutRequest, (revision: number) => EncodedValue>;
+
+const TARGETS: Readonly<Record<number, (entry: KeyValue | undefined, contents: ValueCodec) => bigint | Buffer | undefined>> = {
+  0: (entry) => (entry ? keyVersion(entry) : 0n),
+  1: (entry) => BigInt(entry?.created ?? 0),
+  2: (entry) => BigInt(entry?.revision ?? 0),
+  // a missing key has no value, and no value is equal to that
+  3: (entry, contents) => entry && contents.toEtcdValue(entry),
+  4: () => 0n,
+};
+
+/** Source: etcdserver/txn/txn.go applyCompare. */
+function applyCompare({ result, target, targetUnion, ...range }: Compare, view: StoreView, contents: ValueCodec): boolean {
+  const found = readRange(view, range);
+  return (found.length > 0 || range.rangeEnd.length > 0 ? found : [undefined]).every((entry) => {
+    const is = TARGETS[target]?.(entry, contents);
+    if (is === undefined) return false;
+    const wanted = targetUnion.value ?? (typeof is === "bigint" ? 0n : Buffer.alloc(0));
+    const order = typeof is === "bigint" ? Number(is - (wanted as bigint)) : is.compare(wanted as Uint8Array);
+    return [order === 0, order > 0, order < 0, order !== 0][result] ?? false;
+  });
+}
+
+/** Throws an EtcdError if a key is written twice. */
+export function planTxn(operation: TxnOperation, view: StoreView, values: PutValues, contents: ValueCodec): TxnPlan {
+  const writes: TxnWrite[] = [];
+  const written = new Set<string>();
+  const write = (key: string, decision: WriteDecision): void => {
+    if (written.has(key)) throw duplicateKey();
+    written.add(key);
+    writes.push({ key, decision });
+  };
+  const plan = (one: TxnOperation): OperationPlan => {
+    switch (one.case) {
+      case "requestRange":
+        return { op: "range", request: one.value, after: writes.length };
+      case "requestPut": {
+        const key = decodeKey(one.value.key);
+        write(key, { action: "put", encode: values.get(one.value) as (revision: number) => EncodedValue });
+        return { op: "put", previous: one.value.prevKv ? view.get(key) : undefined };
+      }
+      case "requestDeleteRange": {
+        const deleted = readRange(view, one.value);
+        for (const entry of deleted) write(entry.key, { action: "delete", encode: (revision) => contents.tombstone(entry, revision) });
+        return { op: "delete", deleted, shows: one.value.prevKv };
+      }
+      case "requestTxn": {
+        const succeeded = one.value.compare.every((compare) => applyCompare(compare, view, contents));
+        const chosen = succeeded ? one.value.success : one.value.failure;
+        return { op: "txn", succeeded, steps: chosen.map(({ request }) => plan(request)) };
+      }
+      case undefined:
+        // an empty operation in a transaction
+        throw keyNotFound();
+    }
+  };
+  return { step: plan(operation), writes };
+}
+
+/** All puts that may run, in all branches. */
+export function collectPuts(operation: TxnOperation): readonly PutRequest[] {
+  if (operation.case === "requestPut") return [operation.value];
+  if (operation.case !== "requestTxn") return [];
+  const { success, failure }: TxnRequest = operation.value;
+  return [...success, ...failure].flatMap(({ request }) => collectPuts(request));
+}

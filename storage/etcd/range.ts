@@ -1,0 +1,48 @@
+import { create } from "@bufbuild/protobuf";
+import {
+  type RangeRequest,
+  RangeRequest_SortOrder as SortOrder,
+  type RangeResponse,
+  RangeResponseSchema,
+} from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import type { KeyValue, Store } from "../store.js";
+import { responseHeader, toKeyValueMessage, keyVersion } from "./header.js";
+import { readRange } from "./key-range.js";
+import type { ValueCodec } from "./types.js";
+
+const byNumber = (of: (entry: KeyValue) => number | bigint) => (a: KeyValue, b: KeyValue) => Number(of(a)) - Number(of(b));
+
+/** Entries arrive sorted by key. Source: etcdserver/txn/range.go executeRange. */
+function sortEntries(entries: readonly KeyValue[], { sortOrder, sortTarget }: RangeRequest, contents: ValueCodec): readonly KeyValue[] {
+  const values = new Map(sortTarget === 4 ? entries.map((entry) => [entry, contents.toEtcdValue(entry)]) : []);
+  const compare = [
+    undefined,
+    byNumber(keyVersion),
+    byNumber((entry) => entry.created),
+    byNumber((entry) => entry.revision),
+    (a: KeyValue, b: KeyValue) => (values.get(a) as Buffer).compare(values.get(b) as Buffer),
+  ][sortTarget];
+  const inOrder = compare ? [...entries].sort(compare) : entries;
+  return sortOrder === SortOrder.DESCEND ? [...inOrder].reverse() : inOrder;
+}
+
+const within = (value: number, least: bigint, most: bigint): boolean => (least === 0n || value >= least) && (most === 0n || value <= most);
+
+/** Answers a range request. `at`: the revision if the request has none. */
+export function executeRange(store: Store, contents: ValueCodec, request: RangeRequest, at?: number): RangeResponse {
+  const asked = request.revision > 0n ? Number(request.revision) : at;
+  const all = readRange(store, request, asked);
+  const wanted = all.filter(
+    ({ created, revision }) =>
+      within(revision, request.minModRevision, request.maxModRevision) && within(created, request.minCreateRevision, request.maxCreateRevision),
+  );
+  const limit = Number(request.limit);
+  const inOrder = request.countOnly ? [] : sortEntries(wanted, request, contents);
+  const shown = limit > 0 ? inOrder.slice(0, limit) : inOrder;
+  return create(RangeResponseSchema, {
+    header: responseHeader(at ?? store.revision),
+    kvs: shown.map((entry) => toKeyValueMessage(entry, request.keysOnly ? undefined : contents)),
+    more: shown.length < inOrder.length,
+    count: BigInt(all.length),
+  });
+}

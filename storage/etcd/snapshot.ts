@@ -1,0 +1,64 @@
+/** Reads and writes snapshots in the format of etcdctl and etcdutl. Source: etcd server/storage/mvcc (revision.go), server/storage/schema. */
+import { createHash } from "node:crypto";
+import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { KeyValueSchema } from "../../api/grpc/generated/etcd/api/mvccpb/kv_pb.js";
+import type { Store } from "../store.js";
+import { readBolt } from "./bolt/read.js";
+import { type BucketEntries, writeBolt } from "./bolt/write.js";
+import { toKeyValueMessage } from "./header.js";
+import type { ValueCodec } from "./types.js";
+
+/** The version of etcd that uses this data format. */
+export const STORAGE_VERSION = "3.6.0";
+const CHECKSUM_BYTES = 32;
+const SECTOR = 512;
+
+/** The other buckets of etcd. They are empty in a snapshot of a cluster without users, leases and alarms. */
+const EMPTY_BUCKETS = ["alarm", "auth", "authRoles", "authUsers", "cluster", "lease", "members", "members_removed"];
+
+const encodeUint64 = (value: number): Buffer => {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigUInt64BE(BigInt(value));
+  return bytes;
+};
+/** The format is `main_sub`, each with eight bytes. */
+const revisionKey = (revision: number): Buffer => Buffer.concat([encodeUint64(revision), Buffer.from("_"), encodeUint64(0)]);
+
+/** Writes the current state, without history. */
+export function writeSnapshot(store: Store, contents: ValueCodec): Buffer {
+  const entries = [...store.list("").entries].sort((a, b) => a.revision - b.revision);
+  const keys = entries.map((entry) => [revisionKey(entry.revision), toBinary(KeyValueSchema, toKeyValueMessage(entry, contents))] as const);
+  const compacted = revisionKey(store.revision);
+  const meta: BucketEntries = [
+    ["consistent_index", encodeUint64(store.revision)],
+    ["finishedCompactRev", compacted],
+    ["scheduledCompactRev", compacted],
+    ["storageVersion", Buffer.from(STORAGE_VERSION)],
+    ["term", encodeUint64(2)],
+  ].map(([name, value]) => [Buffer.from(name), value as Buffer]);
+  return writeBolt({ key: keys, meta, ...Object.fromEntries(EMPTY_BUCKETS.map((name) => [name, []])) });
+}
+
+export const snapshotChecksum = (file: Uint8Array): Buffer => createHash("sha256").update(file).digest();
+
+interface SnapshotKeyValue {
+  readonly key: string;
+  readonly value: Buffer;
+}
+
+/** The last state, in the order in which it was written. Errors: the file is not a snapshot, or is damaged. */
+export function readSnapshot(file: Buffer): readonly SnapshotKeyValue[] {
+  // a snapshot that was copied from a data folder has no checksum
+  const isSigned = file.length % SECTOR === CHECKSUM_BYTES;
+  const data = isSigned ? file.subarray(0, -CHECKSUM_BYTES) : file;
+  if (isSigned && !snapshotChecksum(data).equals(file.subarray(-CHECKSUM_BYTES))) throw new Error("the snapshot is damaged: its checksum is another one");
+  const last = new Map<string, SnapshotKeyValue>();
+  for (const { key: revision, value } of readBolt(data, "key")) {
+    const { key: bytes, value: content } = fromBinary(KeyValueSchema, value);
+    const key = Buffer.from(bytes).toString();
+    last.delete(key);
+    // a tombstone has a mark after its revision; a revision without a key only raises the counter
+    if (revision.length === 17 && key !== "") last.set(key, { key, value: Buffer.from(content) });
+  }
+  return [...last.values()];
+}

@@ -1,0 +1,81 @@
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import { Watch, type WatchCreateRequest, type WatchRequest, type WatchResponseSchema } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
+import { Event_EventType as EventType } from "../../api/grpc/generated/etcd/api/mvccpb/kv_pb.js";
+import { type GrpcHandler, type GrpcService, implement } from "../../api/grpc/service.js";
+import { CompactedError, type StoreEvent, type Watcher } from "../store.js";
+import { asEtcdError, EtcdError } from "./errors.js";
+import { responseHeader, toKeyValueMessage } from "./header.js";
+import { rangeContains, rangePrefix } from "./key-range.js";
+import type { EtcdOptions } from "./types.js";
+
+type WatchFields = Exclude<MessageInitShape<typeof WatchResponseSchema>, { $typeName: string }>;
+
+const TYPE = { put: EventType.PUT, delete: EventType.DELETE } as const;
+/** The event types that a watch can leave out. */
+const FILTERS = { 0: "put", 1: "delete" } as const;
+/** The most events that wait for a slow client. Beyond that the connection is closed, because they would fill the memory. */
+const MAX_BUFFERED_RESPONSES = 10_000;
+
+/** A client can have any number of watches in one call. Source: etcdserver/api/v3rpc/watch.go. */
+const watchHandler =
+  ({ store, contents }: EtcdOptions): GrpcHandler<typeof Watch.method.watch> =>
+  (call) => {
+    const watches = new Map<bigint, Watcher>();
+    let next = 0n;
+    const end = (): void => {
+      for (const watch of watches.values()) watch.stop();
+      watches.clear();
+    };
+    const send = (fields: WatchFields, revision = store.revision): void => {
+      if (call.writableLength > MAX_BUFFERED_RESPONSES) {
+        end();
+        call.emit("error", new EtcdError(8, "mockube: the client does not read what it is told"));
+        return;
+      }
+      call.write({ header: responseHeader(revision), ...fields });
+    };
+
+    const create = (wanted: WatchCreateRequest): void => {
+      const watchId = wanted.watchId > 0n && !watches.has(wanted.watchId) ? wanted.watchId : next++;
+      const cancel = (fields: WatchFields): void => send({ watchId, created: true, canceled: true, ...fields });
+      const unwanted = new Set(wanted.filters.map((filter) => FILTERS[filter as 0 | 1]));
+      const onEvents = (events: readonly StoreEvent[]): void => {
+        const heard = events.filter(({ key, type }) => !unwanted.has(type) && rangeContains(wanted, key));
+        if (heard.length === 0) return;
+        const told = heard.map(({ type, key, revision, entry, previous }) => ({
+          type: TYPE[type],
+          kv: type === "put" ? toKeyValueMessage(entry, contents) : { key: Buffer.from(key), modRevision: BigInt(revision) },
+          prevKv: wanted.prevKv && previous ? toKeyValueMessage(previous, contents) : undefined,
+        }));
+        send({ watchId, events: told }, heard.at(-1)?.revision);
+      };
+      try {
+        const prefix = rangePrefix(wanted);
+        const after = wanted.startRevision > 0n ? Number(wanted.startRevision) - 1 : store.revision;
+        if (after < store.compacted) throw new CompactedError(after, store.compacted);
+        send({ watchId, created: true });
+        watches.set(watchId, store.watch({ prefix, after, onEvents }));
+      } catch (error) {
+        if (error instanceof CompactedError) cancel({ compactRevision: BigInt(store.compacted + 1) });
+        else cancel({ cancelReason: asEtcdError(error).details });
+      }
+    };
+
+    call.on("data", ({ requestUnion: request }: WatchRequest) => {
+      if (request.case === "createRequest") create(request.value);
+      else if (request.case === "progressRequest") send({ watchId: -1n });
+      else if (request.case === "cancelRequest") {
+        const { watchId } = request.value;
+        watches.get(watchId)?.stop();
+        if (watches.delete(watchId)) send({ watchId, canceled: true });
+      }
+    });
+    call.on("end", () => {
+      end();
+      call.end();
+    });
+    call.on("cancelled", end);
+    call.on("error", end);
+  };
+
+export const createWatchHandler = (options: EtcdOptions): GrpcService => implement(Watch, { watch: watchHandler(options) });

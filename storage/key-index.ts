@@ -1,0 +1,162 @@
+import { compareKeys, resourcePrefix } from "./keys.js";
+import { type KeySlot, SortedLeaves } from "./leaves.js";
+import { PackedLeaf } from "./packed-leaf.js";
+import type { KeyValue } from "./store.js";
+import { LazyKeyRange } from "./lazy-key-range.js";
+
+/**
+ * How many entries must be packed or woken before the next search for entries that can rest. Small clusters have fewer. The search looks at all that are awake,
+ * so it waits for a share of them.
+ */
+const PACK_SCAN_THRESHOLD = 2048;
+const PACK_SCAN_RATIO = 1 / 4;
+
+const NO_SLOTS: ReadonlyMap<string, KeySlot> = new Map();
+/** Changes of a shared map are kept in a second map, until that has this share of its size. Then both are merged. */
+const OVERLAY_MERGE_RATIO = 1 / 4;
+
+/**
+ * The live keys, by name and sorted, for get, list and count. Forks share what does not change: the map from before the fork is never modified. Entries that
+ * rest, and unread keys, have no slots: they are found only by their order (`leaves.ts`).
+ */
+export class KeyIndex {
+  #owner: object = {};
+  /** The slots from before the last fork. */
+  #shared = NO_SLOTS;
+  /** The slots since then, which hide shared ones with the same key. */
+  #slots = new Map<string, KeySlot>();
+  readonly #leaves = new SortedLeaves((entry) => this.#newSlot(entry.key, entry));
+  /** The number of keys by their first two segments, because many requests are for resources without objects. */
+  #populations = new Map<string, number>();
+  /** How many entries were packed or woken since the last search for entries that can rest. */
+  #restless = 0;
+
+  /** `entries`: sorted by key, one for each. */
+  constructor(entries: readonly (KeyValue | LazyKeyRange)[] = []) {
+    let run: KeyValue[] = [];
+    for (const entry of entries) {
+      if (entry instanceof LazyKeyRange) {
+        this.#append(run);
+        run = [];
+        this.#leaves.append(entry);
+        this.#populate(entry.last, entry.length);
+      } else run.push(entry);
+    }
+    this.#append(run);
+  }
+
+  #append(entries: readonly KeyValue[]): void {
+    for (let i = 0, next = 0; i < entries.length; i = next) {
+      // the keys of a resource follow each other
+      const segments = resourcePrefix(entries[i].key);
+      for (next = i + 1; segments !== undefined && next < entries.length && entries[next].key.startsWith(segments); ) next++;
+      this.#populate(entries[i].key, next - i);
+    }
+    this.#leaves.append(entries);
+  }
+
+  /** An independent copy. */
+  fork(): KeyIndex {
+    const copy = new KeyIndex();
+    // first, because keys that are read now can get slots
+    copy.#leaves.share(this.#leaves);
+    if (this.#slots.size > this.#shared.size * OVERLAY_MERGE_RATIO) {
+      this.#unite();
+      this.#shared = this.#slots;
+      this.#slots = new Map();
+    }
+    this.#owner = {};
+    copy.#shared = this.#shared;
+    copy.#slots = new Map(this.#slots);
+    copy.#populations = new Map(this.#populations);
+    copy.#restless = this.#restless;
+    return copy;
+  }
+
+  get(key: string): KeyValue | undefined {
+    const slot = this.#find(key);
+    if (slot || this.#isEmpty(key)) return slot?.entry;
+    const leaf = this.#leaves.findLeaf(key);
+    // a key that was unread until now can have a slot
+    return leaf instanceof PackedLeaf ? leaf.get(key) : this.#find(key)?.entry;
+  }
+
+  put(entry: KeyValue): void {
+    const held = this.#find(entry.key);
+    if (held?.entry !== undefined && held.owner === this.#owner) {
+      held.entry = entry;
+      return;
+    }
+    const { isNew, unpacked: woken } = this.#leaves.put(entry);
+    this.#restless += woken;
+    if (isNew) this.#populate(entry.key, 1);
+  }
+
+  delete(key: string): void {
+    if (!this.get(key)) return;
+    if (this.#shared.has(key)) this.#newSlot(key, undefined);
+    else this.#slots.delete(key);
+    this.#populate(key, -1);
+    this.#leaves.delete(key);
+  }
+
+  /** At most `limit` entries under `prefix` with keys from `from` on, and the number of those that follow. */
+  list(prefix: string, from?: string, limit = Number.POSITIVE_INFINITY): { entries: KeyValue[]; remaining: number } {
+    const first = from !== undefined && compareKeys(from, prefix) > 0 ? from : prefix;
+    return this.#isEmpty(prefix) || !first.startsWith(prefix) ? { entries: [], remaining: 0 } : this.#leaves.list(prefix, first, limit);
+  }
+
+  count(prefix: string): number {
+    return this.#isEmpty(prefix) ? 0 : this.#leaves.count(prefix);
+  }
+
+  /** Entries that have slots, sorted by key. */
+  unpackedEntries(): KeyValue[] {
+    return this.#leaves.unpackedEntries();
+  }
+
+  /** Counts packed entries, and from time to time lets them rest. */
+  notePacked(count: number): void {
+    this.#restless += count;
+    if (this.#restless < Math.max(PACK_SCAN_THRESHOLD, (this.#shared.size + this.#slots.size) * PACK_SCAN_RATIO)) return;
+    this.#restless = 0;
+    // a slot in the shared map would hide the resting entry
+    this.#unite();
+    this.#leaves.packLeaves((key) => this.#slots.delete(key));
+  }
+
+  #find(key: string): KeySlot | undefined {
+    return this.#slots.get(key) ?? this.#shared.get(key);
+  }
+
+  #newSlot(key: string, entry: KeyValue | undefined): KeySlot {
+    const slot = { key, entry, owner: this.#owner };
+    this.#slots.set(key, slot);
+    // the shared map would keep replaced entries in memory
+    if (this.#slots.size > this.#shared.size * OVERLAY_MERGE_RATIO) this.#unite();
+    return slot;
+  }
+
+  /** Replaces the shared map by a copy that includes the later changes. */
+  #unite(): void {
+    if (this.#shared === NO_SLOTS) return;
+    const slots = new Map(this.#shared);
+    for (const [key, slot] of this.#slots) {
+      if (slot.entry === undefined) slots.delete(key);
+      else slots.set(key, slot);
+    }
+    this.#slots = slots;
+    this.#shared = NO_SLOTS;
+  }
+
+  #populate(key: string, change: number): void {
+    const segments = resourcePrefix(key);
+    if (segments !== undefined) this.#populations.set(segments, (this.#populations.get(segments) ?? 0) + change);
+  }
+
+  /** Whether the prefix certainly has no keys. */
+  #isEmpty(prefix: string): boolean {
+    const segments = resourcePrefix(prefix);
+    return segments !== undefined && !this.#populations.get(segments);
+  }
+}

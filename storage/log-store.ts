@@ -1,0 +1,260 @@
+import { decideBatch } from "./batch.js";
+import { isShrinkableEntry, StoredEntry } from "./entry.js";
+import { StorageError } from "./errors.js";
+import { KeyIndex } from "./key-index.js";
+import type { RevisionLog } from "./revision-log.js";
+import { EntryShrinker } from "./entry-shrinker.js";
+import { Packer } from "./pack.js";
+import { noSpaceError, rejectCreates } from "./reserve.js";
+import { EventRingBuffer, type RingLimits } from "./ring-buffer.js";
+import {
+  CompactedError,
+  type DecideWrite,
+  type KeyValue,
+  FutureRevisionError,
+  type StoreListOptions,
+  type ListResult,
+  type OpenedStore,
+  type WriteOutcome,
+  type Store,
+  type Watcher,
+  type WatchOptions,
+} from "./store.js";
+import { Watchers } from "./watch.js";
+import { WriteQueue } from "./write-queue.js";
+
+export interface LogStoreOptions {
+  /** The name of the store in messages. */
+  readonly name: string;
+  readonly ring: RingLimits;
+  /** Called if a watcher throws, which it must not do. */
+  onWatcherError(error: unknown): void;
+}
+
+/** The most events that are read at once when a watch starts in the past. */
+const CATCH_UP_LIMIT = 512;
+// Saved when the module is loaded, so that a test with fake timers does not stop the store.
+const nextTurn = setImmediate;
+
+/** A store with an append-only log: the live state is in memory, the history in the log. */
+export class LogStore implements OpenedStore {
+  readonly #log: RevisionLog;
+  readonly #options: LogStoreOptions;
+  readonly #keys: KeyIndex;
+  readonly #ring: EventRingBuffer;
+  readonly #watchers: Watchers;
+  readonly #packer = new Packer((count) => this.#keys.notePacked(count));
+  readonly #open = new EntryShrinker();
+  #revision: number;
+  readonly #queue = new WriteQueue();
+  /** Entries whose parsed form is no longer useful after the next commit: replaced ones, tombstones, and those without a watcher. */
+  #spent: KeyValue[] = [];
+  /** Forks may have entries up to this revision, and still use their parsed forms. */
+  #shared = 0;
+  #scheduled = false;
+  /** The disk is full, so no new objects are stored until there is room. */
+  #full = false;
+  /** The next commit repeats writes that have failed once. */
+  #tried = false;
+  #closing: Promise<void> | undefined;
+  #sweeping: Promise<void> | undefined;
+
+  /** `keys`: the live state, if it is known without the log. */
+  constructor(log: RevisionLog, options: LogStoreOptions, keys?: KeyIndex) {
+    const { revision, entries } = log.load();
+    this.#log = log;
+    this.#options = options;
+    this.#revision = revision;
+    this.#keys = keys ?? new KeyIndex(entries);
+    this.#ring = new EventRingBuffer(options.ring, revision);
+    this.#watchers = new Watchers(options.onWatcherError);
+  }
+
+  get revision(): number {
+    return this.#revision;
+  }
+
+  get compacted(): number {
+    return this.#log.compacted;
+  }
+
+  get isBehind(): boolean {
+    return this.#queue.isBehind;
+  }
+
+  get(key: string): KeyValue | undefined {
+    return this.#keys.get(key);
+  }
+
+  count(prefix: string): number {
+    return this.#keys.count(prefix);
+  }
+
+  list(prefix: string, options: StoreListOptions = {}): ListResult {
+    const { from, limit, at = this.#revision } = options;
+    if (at > this.#revision) throw new FutureRevisionError(at, this.#revision);
+    if (at < this.compacted) throw new CompactedError(at, this.compacted);
+    if (at !== this.#revision) this.#checkOpen();
+    const { entries, remaining } = at === this.#revision ? this.#keys.list(prefix, from, limit) : this.#log.listAt(prefix, at, from, limit, this.#keys);
+    return { entries, remaining, revision: at };
+  }
+
+  write(key: string, decide: DecideWrite, canWait = false): Promise<WriteOutcome> {
+    if (this.#closing !== undefined) return Promise.reject(this.#closedError());
+    return new Promise((resolve, reject) => {
+      this.#queue.add({ key, decide, resolve, reject }, canWait);
+      this.#schedule();
+    });
+  }
+
+  watch({ prefix, after, onEvents }: WatchOptions): Watcher {
+    this.#checkOpen();
+    if (after < this.compacted) throw new CompactedError(after, this.compacted);
+    // No commit can happen between reading the past events and the start of the watch, because both are in this turn.
+    let seen = after;
+    while (seen < this.#ring.floor) {
+      const run = this.#log.events(prefix, seen, this.#ring.floor, CATCH_UP_LIMIT, this.#keys);
+      if (run.length > 0) onEvents(run);
+      seen = run.length < CATCH_UP_LIMIT ? this.#ring.floor : run[run.length - 1].revision;
+    }
+    const run = this.#ring.since(seen, prefix);
+    if (run.length > 0) onEvents(run);
+    return this.#watchers.add(prefix, Math.max(after, this.#revision), onEvents);
+  }
+
+  async compact(revision: number): Promise<void> {
+    this.#checkOpen();
+    if (revision > this.#revision) throw new FutureRevisionError(revision, this.#revision);
+    if (revision > this.compacted) {
+      this.#log.compact(revision);
+      this.#ring.drop(revision);
+    }
+    this.#sweeping ??= this.#sweep().finally(() => {
+      this.#sweeping = undefined;
+    });
+    await this.#sweeping;
+  }
+
+  fork(): Store {
+    this.#checkOpen();
+    // first the keys, so that the log knows all entries whose bytes it has to read
+    const keys = this.#keys.fork();
+    const fork = new LogStore(this.#log.fork(), this.#options, keys);
+    this.#shared = this.#revision;
+    fork.#shared = this.#revision;
+    return fork;
+  }
+
+  copyTo(file: string): void {
+    this.#checkOpen();
+    this.#log.copyTo(file);
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    // Not in this turn, because a commit may be running in it.
+    await new Promise<void>((resolve) => nextTurn(resolve));
+    while (this.#queue.length > 0) this.#commit();
+    this.#watchers.clear();
+    this.#open.stop();
+    this.#log.close();
+  }
+
+  /**
+   * Commits at the end of this turn of the event loop, after the input of all sockets. So writes that arrive together share a commit, and a single write hardly
+   * waits.
+   */
+  #schedule(): void {
+    if (this.#scheduled) return;
+    this.#scheduled = true;
+    nextTurn(() => {
+      this.#scheduled = false;
+      if (this.#queue.length > 0) this.#commit();
+      if (this.#queue.length > 0) this.#schedule();
+    });
+  }
+
+  /** Decides the writes, commits them, publishes the events and answers the callers, all in one synchronous turn. */
+  #commit(): void {
+    const writes = this.#queue.take();
+    const { name } = this.#options;
+    const reserve = this.#log.reserve;
+    if (this.#full && !this.#tried && reserve?.refill()) this.#full = false;
+    this.#tried = false;
+    const { events, outcomes: verdicts } = decideBatch(this.#full ? writes.map(rejectCreates(name)) : writes, this.#keys, this.#revision);
+    if (events.length > 0) {
+      try {
+        this.#log.append(events);
+      } catch (error) {
+        const isFull = reserve?.isFull(error) ?? false;
+        if (isFull && !this.#full) {
+          this.#full = true;
+          // decided again with the reserve released: now there is room for writes that make no new objects
+          if (reserve?.spend()) {
+            this.#queue.requeue(writes);
+            this.#tried = true;
+            return;
+          }
+        }
+        // A decision may depend on a write that failed, so all writes of the batch fail.
+        const failure = isFull ? noSpaceError(name, error) : new StorageError("failed", `${name}: the write could not be committed: ${errorMessage(error)}`, error);
+        for (const write of writes) write.reject(failure);
+        return;
+      }
+      // One commit later, because watchers and callers have used the parsed forms by now. The bytes stay.
+      for (const entry of this.#spent) if (entry.revision > this.#shared) dropParsedForm(entry);
+      for (const event of events) {
+        if (event.type === "put") this.#keys.put(event.entry);
+        else this.#keys.delete(event.key);
+        this.#ring.push(event);
+      }
+      this.#revision = events[events.length - 1].revision;
+      const unheard = this.#watchers.publish(events);
+      // Open entries stay parsed for their next change, until they are closed.
+      this.#spent = unheard.map((event) => event.entry).filter((entry) => !isShrinkableEntry(entry));
+      for (const { type, entry, previous } of events) {
+        if (previous) this.#spent.push(previous);
+        const seldomRead = entry instanceof StoredEntry && entry.seldomRead;
+        if (type === "delete" || seldomRead) this.#spent.push(entry);
+        if (type === "put" && seldomRead) this.#packer.add(entry);
+      }
+      this.#open.take(events, () => this.#keys.unpackedEntries());
+    }
+    for (let i = 0; i < writes.length; i++) {
+      const verdict = verdicts[i];
+      if ("outcome" in verdict) writes[i].resolve(verdict.outcome);
+      else writes[i].reject(verdict.error);
+    }
+  }
+
+  /** Removes old records in small steps, so that requests are served in between. If the store is closed, the next compaction continues. */
+  async #sweep(): Promise<void> {
+    let done = false;
+    while (!done) {
+      await new Promise<void>((resolve) => nextTurn(resolve));
+      if (this.#closing !== undefined) return;
+      done = this.#log.sweep();
+    }
+  }
+
+  #checkOpen(): void {
+    if (this.#closing !== undefined) throw this.#closedError();
+  }
+
+  #closedError(): StorageError {
+    return new StorageError("closed", `${this.#options.name} is closed`);
+  }
+}
+
+function dropParsedForm(entry: KeyValue): void {
+  if (entry instanceof StoredEntry) entry.dropParsed();
+  else entry.memo = undefined;
+}
+
+function errorMessage(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

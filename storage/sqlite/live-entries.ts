@@ -1,0 +1,108 @@
+import { StoredEntry } from "../entry.js";
+import { resourcePrefix, prefixEnd } from "../keys.js";
+import { LazyKeyRange } from "../lazy-key-range.js";
+import type { Database, SqliteStatement } from "./driver.js";
+import { DiskEntries, type RowReader } from "./disk-entries.js";
+
+/** The number of keys that are read as one row: returning a row takes SQLite's drivers much longer than reading it. */
+const KEYS_PER_QUERY = 4096;
+/** Fetched values stay in the heap, and share no parts when they are parsed. Without a limit, a start could need more memory than the process before it. */
+const MAX_FETCHED_BYTES = 8 * 1024 * 1024;
+/** Greater than every key, because SQLite sorts blobs after text. */
+export const BEYOND_ALL_KEYS = Buffer.alloc(0);
+
+export interface LiveOptions {
+  /** The prefix of entries that are hardly ever read. Their values stay in the file; so do their keys, if it names one resource. */
+  readonly seldomRead?: string | undefined;
+  /** If there are more other entries than this, their values stay in the file, too. Default: 20,000, which take half a second to read and parse. */
+  readonly readAtOnce?: number | undefined;
+}
+
+interface LiveState {
+  /** Sorted by key. */
+  readonly entries: (StoredEntry | LazyKeyRange)[];
+  /** What stays in the file. It grows when unread keys are read. */
+  readonly filed: readonly DiskEntries[];
+}
+
+/** All live entries. The index of keys is enough to find them, so a start reads nothing of the history, which can be several times larger. */
+export function readLiveEntries(db: Database, reader: RowReader, { seldomRead, readAtOnce = 20_000 }: LiveOptions): LiveState {
+  const keys = new LiveKeyReader(db, reader, seldomRead);
+  let entries: LiveState["entries"];
+  if (seldomRead === undefined || resourcePrefix(seldomRead) === undefined) entries = keys.read("", BEYOND_ALL_KEYS);
+  else {
+    const before: LiveState["entries"] = keys.read("", seldomRead);
+    const { unread, last } = keys.count(seldomRead);
+    entries = before.concat(unread, keys.read(last, BEYOND_ALL_KEYS));
+  }
+  const needed = entries.filter((entry): entry is StoredEntry => entry instanceof StoredEntry && !entry.seldomRead);
+  if (needed.length > readAtOnce || !fetchAll(needed)) keys.filed.push(...keys.often);
+  return { entries, filed: keys.filed };
+}
+
+/** Returns false if it has left values in the file because of their size. */
+function fetchAll(entries: readonly StoredEntry[]): boolean {
+  let bytes = 0;
+  for (const entry of entries) {
+    if (bytes > MAX_FETCHED_BYTES) return false;
+    entry.loadFromDisk();
+    bytes += entry.size;
+  }
+  return true;
+}
+
+/** With a single max(), SQLite takes the other columns from the row with the maximum. */
+const newestRows = (upTo: "<" | "<="): string =>
+  `SELECT key, max(revision) AS revision, deleted FROM log WHERE key > ? AND key ${upTo} ? GROUP BY key ORDER BY key LIMIT ${KEYS_PER_QUERY}`;
+
+class LiveKeyReader {
+  /** Where the values of entries are: of those that are seldom read, and of the others. */
+  readonly filed: DiskEntries[] = [];
+  readonly often: DiskEntries[] = [];
+  readonly #following: SqliteStatement;
+
+  constructor(
+    private readonly db: Database,
+    private readonly reader: RowReader,
+    private readonly seldomRead: string | undefined,
+  ) {
+    this.#following = db
+      .prepare(`SELECT json_group_array(key), json_group_array(CASE deleted WHEN 0 THEN revision ELSE 0 END) FROM (${newestRows("<=")})`)
+      .raw();
+  }
+
+  /** The entries after one key, up to another one. */
+  read(first: string, last: string | Buffer): StoredEntry[] {
+    this.reader.checkOpen();
+    const entries: StoredEntry[] = [];
+    for (let after: string | undefined = first; after !== undefined && after !== last; ) {
+      const [keys, revisions] = (this.#following.get(after, last) as string[]).map((column) => JSON.parse(column)) as [string[], number[]];
+      const packs = { seldom: new DiskEntries(this.reader), often: new DiskEntries(this.reader) };
+      this.filed.push(packs.seldom);
+      this.often.push(packs.often);
+      for (let i = 0; i < keys.length; i++) {
+        if (revisions[i] === 0) continue;
+        const seldomRead = this.seldomRead !== undefined && keys[i].startsWith(this.seldomRead);
+        const pack = seldomRead ? packs.seldom : packs.often;
+        entries.push(new StoredEntry(keys[i], revisions[i], 0, { pack, place: pack.add(revisions[i]), seldomRead }));
+      }
+      after = keys[KEYS_PER_QUERY - 1];
+    }
+    return entries;
+  }
+
+  /** Counts the keys below a prefix. `last`: the greatest of them, also if it was deleted. */
+  count(prefix: string): { readonly unread: readonly LazyKeyRange[]; readonly last: string } {
+    const counting = this.db.prepare(`SELECT json_quote(max(key)), sum(deleted = 0) FROM (${newestRows("<")})`).raw();
+    const unread: LazyKeyRange[] = [];
+    for (let after = prefix; ; ) {
+      const [quoted, live] = counting.get(after, prefixEnd(prefix)) as [string, number];
+      // as JSON, because some drivers cut a text off at a zero byte
+      const last = JSON.parse(quoted) as string | null;
+      if (last === null) return { unread, last: after };
+      const first = after;
+      if (live > 0) unread.push(new LazyKeyRange(live, last, () => this.read(first, last)));
+      after = last;
+    }
+  }
+}

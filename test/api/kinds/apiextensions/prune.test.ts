@@ -1,0 +1,135 @@
+import { describe, expect, it } from "vitest";
+import { applyDefaults } from "../../../../api/kinds/apiextensions/objects/defaults.js";
+import { coerceEmbedded, type ReadMetadata, validateEmbedded } from "../../../../api/kinds/apiextensions/objects/embedded.js";
+import { prune } from "../../../../api/kinds/apiextensions/objects/prune.js";
+import { structuralOf } from "../../../../api/kinds/apiextensions/structural.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
+import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
+
+const text = { type: "string" };
+const keeping = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
+const embedded = { ...keeping, "x-kubernetes-embedded-resource": true };
+const object = (properties: Record<string, JSONSchemaProps>, more: JSONSchemaProps = {}): JSONSchemaProps => ({ type: "object", properties, ...more });
+const list = (items: JSONSchemaProps): JSONSchemaProps => ({ type: "array", items });
+
+/** A resource whose spec has the schema. */
+const schemaOf = (spec: JSONSchemaProps) => structuralOf(object({ spec }));
+const thing = (spec: unknown): KubeObject => ({ apiVersion: "g.io/v1", kind: "Thing", metadata: { name: "x" }, spec: structuredClone(spec) });
+
+describe("unknown fields of custom objects are dropped", () => {
+  it.each<[string, JSONSchemaProps, unknown, unknown, string[]]>([
+    ["what no schema names", object({ a: text }), { a: "1", b: "2", aa: { c: 1 } }, { a: "1" }, ["spec.aa", "spec.b"]],
+    ["in items", object({ l: list(object({ a: text })) }), { l: [{ a: "1" }, { b: 1 }] }, { l: [{ a: "1" }, {}] }, ["spec.l[1].b"]],
+    ["in values of maps", { type: "object", additionalProperties: object({ a: text }) }, { x: { a: "1", b: 2 } }, { x: { a: "1" } }, ["spec.x.b"]],
+    [
+      "but not where there may be none: the validation refuses them",
+      object({ n: { type: "object", additionalProperties: false } }),
+      { n: { a: 1 } },
+      { n: { a: 1 } },
+      [],
+    ],
+    ["but not where they are preserved", object({ p: keeping }), { p: { q: { r: 1 } } }, { p: { q: { r: 1 } } }, []],
+    [
+      "and again where fields are named below",
+      object({}, { ...keeping, properties: { a: object({ b: text }) } }),
+      { x: 1, a: { b: "1", c: 2 } },
+      { x: 1, a: { b: "1" } },
+      ["spec.a.c"],
+    ],
+    [
+      "with kind and metadata, but for embedded resources",
+      object({ e: embedded, f: object({}) }),
+      { e: { kind: "X", z: 1 }, f: { kind: "X" } },
+      { e: { kind: "X", z: 1 }, f: {} },
+      ["spec.f.kind"],
+    ],
+    [
+      "nulls that may not be, too, without a word",
+      object({ a: text, b: { ...text, nullable: true }, c: { ...text, default: "d" } }),
+      { a: null, b: null, c: null },
+      { b: null, c: null },
+      [],
+    ],
+  ])("%s", (_, spec, given, kept, unknown) => {
+    const made = thing(given);
+    expect(prune(made, schemaOf(spec))).toEqual(unknown);
+    expect(made).toEqual(thing(kept));
+  });
+
+  it("keeps a key named __proto__ harmless", () => {
+    const made = thing(JSON.parse('{"__proto__":{"a":1},"b":1}'));
+    made.spec = JSON.parse('{"__proto__":{"a":1},"b":1}');
+    expect(prune(made, schemaOf(object({ b: { type: "integer" } })))).toEqual(["spec.__proto__"]);
+  });
+});
+
+describe("defaults of custom objects", () => {
+  it.each<[string, JSONSchemaProps, unknown, unknown]>([
+    ["fill in what is missing", object({ a: { ...text, default: "x" } }), {}, { a: "x" }],
+    ["leave what is there", object({ a: { ...text, default: "x" } }), { a: "" }, { a: "" }],
+    [
+      "replace nulls that may not be",
+      object({ a: { ...text, default: "x" }, b: { ...text, default: "x", nullable: true } }),
+      { a: null, b: null },
+      { a: "x", b: null },
+    ],
+    ["go on within defaults", object({ a: object({ b: { ...text, default: "x" } }, { default: {} }) }), {}, { a: { b: "x" } }],
+    [
+      "reach items and values",
+      object({ l: list(object({ b: { ...text, default: "x" } })), m: { type: "object", additionalProperties: { ...text, default: "y" } } }),
+      { l: [{}], m: { k: null } },
+      { l: [{ b: "x" }], m: { k: "y" } },
+    ],
+    ["do not make parents", object({ a: object({ b: { ...text, default: "x" } }) }), {}, {}],
+  ])("%s", (_, spec, given, filled) => {
+    const made = thing(given);
+    applyDefaults(made, schemaOf(spec));
+    expect(made).toEqual(thing(filled));
+  });
+
+  it("are not shared between objects", () => {
+    const schema = schemaOf(object({ a: { type: "object", default: { b: 1 }, "x-kubernetes-preserve-unknown-fields": true } }));
+    const [one, other] = [thing({}), thing({})];
+    for (const made of [one, other]) applyDefaults(made, schema);
+    one.spec.a.b = 2;
+    expect(other.spec.a.b).toBe(1);
+  });
+});
+
+describe("resources within custom objects", () => {
+  const schema = schemaOf(object({ t: list(embedded) }));
+  const read: ReadMetadata = (given, path) => {
+    const { odd, ...metadata } = given as { odd?: unknown; name?: string };
+    if (typeof metadata.name === "number") throw new Error("json: cannot unmarshal number into Go struct field ObjectMeta.name of type string");
+    return { metadata, strictErrors: odd === undefined ? [] : [`unknown field "${path}.odd"`] };
+  };
+
+  it("have canonical metadata", () => {
+    const made = thing({ t: [{ metadata: { name: "a", odd: 1, creationTimestamp: null } }] });
+    expect(coerceEmbedded(made, schema, read)).toEqual({ strictErrors: ['unknown field "spec.t[0].metadata.odd"'] });
+    expect(made.spec.t).toEqual([{ metadata: { name: "a" } }]);
+  });
+
+  it.each([
+    [{ kind: 1 }, "spec.t[0].kind: Invalid value: 1: must be a string"],
+    [
+      { metadata: { name: 5 } },
+      'spec.t[0].metadata: Invalid value: {"name":5}: json: cannot unmarshal number into Go struct field ObjectMeta.name of type string',
+    ],
+  ])("cannot be read with types that are wrong: %j", (resource, expected) => {
+    const { fault } = coerceEmbedded(thing({ t: [resource] }), schema, read);
+    expect(`${fault?.field}: ${fault?.message}`).toBe(expected);
+  });
+
+  it.each<[object, string[]]>([
+    [{}, ["spec.t[0].apiVersion: Required value", "spec.t[0].kind: Required value"]],
+    [
+      { apiVersion: "a/b/c", kind: "" },
+      ['spec.t[0].apiVersion: Invalid value: "a/b/c": unexpected GroupVersion string: a/b/c', 'spec.t[0].kind: Invalid value: "": must not be empty'],
+    ],
+    [{ apiVersion: "v1", kind: "Pod", metadata: { labels: { a: "b" } } }, []],
+    [{ apiVersion: "v1", kind: "Pod", metadata: { name: "a/b" } }, ["spec.t[0].metadata.name: Invalid value: \"a/b\": may not contain '/'"]],
+  ])("are judged: %j", (resource, errors) => {
+    expect(validateEmbedded(thing({ t: [resource] }), schema).map(({ field, message }) => `${field}: ${message}`)).toEqual(errors);
+  });
+});

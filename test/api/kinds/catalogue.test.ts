@@ -1,0 +1,73 @@
+import { describe, expect, it } from "vitest";
+import { KindCatalogue, type KindChange } from "../../../api/kinds/catalogue.js";
+import { compareVersions } from "../../../api/kinds/groups.js";
+import type { Kind } from "../../../api/kinds/kind.js";
+import { KINDS } from "../../../api/kinds/registry.js";
+
+/** A custom kind; `storedAs` makes it another form of one. */
+const bus = (version: string, storedAs?: Kind): Kind => ({
+  group: "traffic.example.com",
+  version,
+  kind: "Bus",
+  resource: "buses",
+  singular: "bus",
+  namespaced: true,
+  schema: { builtIn: false, name: `com.example.traffic.${version}.Bus` },
+  ...(storedAs ? { storedAs: { kind: storedAs, toStored: (object) => object, fromStored: (object) => object } } : {}),
+});
+
+describe("the catalogue of kinds", () => {
+  it("finds kinds by resource and by type", () => {
+    const kinds = new KindCatalogue();
+    expect(kinds.find("", "v1", "services")?.kind).toBe("Service");
+    expect(kinds.findKind("storage.k8s.io", "v1", "StorageClass")?.resource).toBe("storageclasses");
+    expect(kinds.find("", "v1", "leases")).toBeUndefined();
+    expect([kinds.hasGroup("apps"), kinds.hasVersion("apps", "v1"), kinds.hasVersion("apps", "v2")]).toEqual([true, true, false]);
+    expect(kinds.all).toEqual(KINDS);
+  });
+
+  it("lists the legacy group first, and versions by stability, then by number", () => {
+    expect(new KindCatalogue().groups[0]).toEqual({ name: "", versions: ["v1"] });
+    expect(["v1beta1", "v1", "v2", "v1alpha3", "v2beta2", "odd"].sort(compareVersions)).toEqual(["v2", "v1", "v2beta2", "v1beta1", "v1alpha3", "odd"]);
+  });
+
+  it("takes kinds in and out, and tells who follows", () => {
+    const kinds = new KindCatalogue();
+    const told: KindChange[] = [];
+    const stop = kinds.follow((change) => told.push(change));
+    const [one, other] = [bus("v1"), bus("v1")];
+    const before = kinds.all;
+    kinds.change({ added: [one] });
+    expect([kinds.find("traffic.example.com", "v1", "buses"), kinds.all.at(-1)]).toEqual([one, one]);
+    expect(kinds.groups.at(-1)).toEqual({ name: "traffic.example.com", versions: ["v1"] });
+    kinds.change({ removed: [one], added: [other] });
+    expect(kinds.findKind("traffic.example.com", "v1", "Bus")).toBe(other);
+    kinds.change({ removed: [other] });
+    expect([kinds.hasGroup("traffic.example.com"), kinds.all]).toEqual([false, before]);
+    expect(told).toEqual([
+      { added: [one], removed: [] },
+      { added: [other], removed: [one] },
+      { added: [], removed: [other] },
+    ]);
+    stop();
+    kinds.change({ added: [one] });
+    expect(told).toHaveLength(3);
+    expect(() => kinds.change({ added: [other] })).toThrow("traffic.example.com/v1/buses is in the catalogue already");
+    expect(() => kinds.change({ removed: [other] })).toThrow("traffic.example.com/v1/buses is not in the catalogue");
+  });
+
+  it("knows the forms of one storage, and lists each storage once", () => {
+    const kinds = new KindCatalogue([]);
+    const stored = bus("v1beta1");
+    const [v1, v2] = [bus("v1", stored), bus("v2", stored)];
+    kinds.change({ added: [stored] });
+    expect([kinds.hasForms(stored), kinds.stored]).toEqual([false, [stored]]);
+    kinds.change({ added: [v1, v2] });
+    expect([kinds.hasForms(stored), kinds.hasForms(v1), kinds.stored]).toEqual([true, true, [stored]]);
+    expect(kinds.formOf(v1, "traffic.example.com/v2")).toBe(v2);
+    expect(kinds.formOf(v1, "traffic.example.com/v3")).toBeUndefined();
+    // the stored form need not be served
+    kinds.change({ removed: [stored] });
+    expect([kinds.hasForms(v1), kinds.stored]).toEqual([true, [v2]]);
+  });
+});

@@ -1,0 +1,32 @@
+import { describe, expect, it } from "vitest";
+import { configMap } from "../../../api/kinds/core/configmap/index.js";
+import { findSome, MAX_FINDINGS } from "../../../api/machinery/field.js";
+import { validateCreate } from "../../../server/pipeline/strategy.js";
+import { made } from "./support.js";
+
+const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
+
+describe("kinds: findings", () => {
+  it("are told up to ten thousand", () => {
+    const object = made(configMap, {}, { labels: Object.fromEntries(list(12_000, (i) => [`-${i}`, "-"])) });
+    const errors = validateCreate(configMap, object);
+    expect(errors).toHaveLength(MAX_FINDINGS);
+    expect(errors[0]?.message).toMatch(/^Invalid value: "-0": name part must consist of/);
+  });
+
+  it("are told up to a size, where each quotes a long list", () => {
+    const ownerReferences = list(4000, (i) => ({ apiVersion: "v1", kind: "Pod", name: `p${i}`, uid: `u${i}`, controller: true }));
+    const errors = validateCreate(configMap, made(configMap, {}, { ownerReferences }));
+    expect(errors.length).toBeGreaterThan(5);
+    expect(errors.length).toBeLessThan(50);
+  });
+
+  it("of a validation within another are its own", () => {
+    const inner = { found: 0 };
+    const errors = findSome(() => {
+      inner.found = validateCreate(configMap, made(configMap, { data: { "/": "" } })).length;
+      return [];
+    });
+    expect([inner.found, errors]).toEqual([1, []]);
+  });
+});

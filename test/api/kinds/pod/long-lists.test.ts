@@ -1,0 +1,39 @@
+import { describe, expect, it } from "vitest";
+import { pod } from "../../../../api/kinds/core/pod/index.js";
+import { internalEqual } from "../../../../api/kinds/core/pod/internal.js";
+import type { KubeObject } from "../../../../api/kinds/object.js";
+import { takeStartSnapshot } from "../../../../kubelet/inside/recipe/start.js";
+import type { PodEnvironment } from "../../../../kubelet/inside/types.js";
+import { encodeMessage } from "../../../../server/codec/protobuf/members.js";
+import { validateCreate } from "../../../../server/pipeline/strategy.js";
+import { growthOf, readsOf } from "../../../support/reads.js";
+import { made } from "../support.js";
+
+const MANY = 1000;
+const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
+const volumes = (count: number) => list(count, (i) => ({ name: `v${i}`, emptyDir: {} }));
+const withVolumes = (count = MANY): KubeObject => made(pod, { spec: { containers: [{ name: "a", image: "a" }], volumes: volumes(count) } });
+
+describe("pods with long lists", () => {
+  it("a volume is asked for the sources that it has", () => {
+    const [one, other] = [withVolumes(), withVolumes()];
+    const each = (use: (object: KubeObject) => unknown): number => Math.round(readsOf(one, use) / MANY);
+    expect(each((object) => encodeMessage(pod.schema.name, object))).toBeLessThan(20);
+    expect(each((object) => internalEqual("PodSpec", object.spec, other.spec))).toBeLessThan(10);
+  });
+
+  it("a container without more than an image is gone through a few times", () => {
+    const object = made(pod, { spec: { containers: list(MANY, (i) => ({ name: `c${i}`, image: "a" })) } });
+    const reads = readsOf(object, (given) => [validateCreate(pod, given), pod.warnings?.(given)]);
+    expect(Math.round(reads / MANY)).toBeLessThan(60);
+  });
+
+  it("mounts are looked up once for all volumes", () => {
+    const around = { services: () => [], object: () => undefined } as unknown as PodEnvironment;
+    const make = (count: number) => ({
+      metadata: {},
+      spec: { volumes: volumes(count), containers: [{ name: "a", volumeMounts: list(count, (i) => ({ name: `v${i}`, mountPath: `/${i}` })) }] },
+    });
+    expect(growthOf(make, (object) => takeStartSnapshot(object, object.spec.containers[0], around))).toBeLessThan(5);
+  });
+});

@@ -1,0 +1,89 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { execPlugin } from "../../../client/kubeconfig/exec-credential.js";
+import { type KubeconfigCluster, decodeKubeconfig, type ExecConfig } from "../../../client/kubeconfig/fields.js";
+
+const API = "client.authentication.k8s.io/v1";
+let dir: string;
+/** Prints $SAYS, and writes down what it was told. */
+let command: string;
+beforeAll(() => {
+  dir = mkdtempSync(path.join(os.tmpdir(), "mockube-exec-"));
+  command = path.join(dir, "login");
+  writeFileSync(command, `#!/bin/sh\necho "$KUBERNETES_EXEC_INFO" >> ${dir}/told\nprintf '%s' "$SAYS"\n`, { mode: 0o755 });
+});
+afterAll(() => rmSync(dir, { recursive: true, force: true }));
+
+const told = (): string[] => readFileSync(path.join(dir, "told"), "utf8").trim().split("\n");
+function parts(exec: object, cluster: object = {}): { exec: ExecConfig; cluster: KubeconfigCluster } {
+  const config = decodeKubeconfig({
+    clusters: [{ name: "k", cluster: { server: "https://h:1", ...cluster } }],
+    users: [{ name: "u", user: { exec: { command, apiVersion: API, interactiveMode: "Never", ...exec } } }],
+  });
+  return { exec: config.users[0]?.user.exec as ExecConfig, cluster: config.clusters[0]?.cluster as KubeconfigCluster };
+}
+const says = (answer: unknown) => ({ env: [{ name: "SAYS", value: typeof answer === "string" ? answer : JSON.stringify(answer) }] });
+const credential = (status: object, apiVersion = API) => ({ apiVersion, kind: "ExecCredential", status });
+
+describe("a command that says who somebody is", () => {
+  it("is told about the cluster, if it wants to", async () => {
+    const beta = `${API}beta1`;
+    const { exec, cluster } = parts(
+      { ...says(credential({ token: "t" }, beta)), provideClusterInfo: true, apiVersion: beta },
+      {
+        "tls-server-name": "sn",
+        "insecure-skip-tls-verify": true,
+        "disable-compression": true,
+        "proxy-url": "http://p",
+        extensions: [{ name: "client.authentication.k8s.io/exec", extension: { a: 1 } }],
+      },
+    );
+    expect(await execPlugin(exec, cluster, Buffer.from("A")).issued()).toMatchObject({ token: "t" });
+    await execPlugin({ ...exec, provideClusterInfo: false }, cluster, undefined).issued();
+    // the first line is client-go's own, with the authority and the proxy in their places
+    expect(told()).toEqual([
+      `{"kind":"ExecCredential","apiVersion":"${beta}","spec":{"cluster":{"server":"https://h:1","tls-server-name":"sn","insecure-skip-tls-verify":true,"certificate-authority-data":"QQ==","proxy-url":"http://p","disable-compression":true,"config":{"a":1}},"interactive":false}}`,
+      `{"kind":"ExecCredential","apiVersion":"${beta}","spec":{"interactive":false}}`,
+    ]);
+  });
+  it("runs once for all, again when its answer has expired, and when the server refuses that", async () => {
+    let now = Date.parse("2030-01-01T00:00:00Z");
+    const { exec, cluster } = parts(says(credential({ token: "t", expirationTimestamp: "2030-01-01T01:00:00Z" })));
+    const plugin = execPlugin(exec, cluster, undefined, () => now);
+    const runs = told().length;
+    const [first, same] = await Promise.all([plugin.issued(), plugin.issued()]);
+    expect([same === first, (await plugin.issued()) === first, told().length - runs]).toEqual([true, true, 1]);
+    now += 3_600_001;
+    const second = await plugin.issued();
+    expect([second === first, told().length - runs]).toEqual([false, 2]);
+    await plugin.refused(first);
+    expect(told().length - runs).toBe(2);
+    await plugin.refused(second);
+    expect(told().length - runs).toBe(3);
+  });
+  it.each([
+    [credential({ token: "t" }, `${API}beta1`), `exec plugin is configured to use API version ${API}, plugin returned version ${API}beta1`],
+    [{ status: { token: "t" } }, `exec plugin is configured to use API version ${API}, plugin returned version none`],
+    [{ apiVersion: API, kind: "ExecCredential" }, "exec plugin didn't return a status field"],
+    [credential({}), "exec plugin didn't return a token or cert/key pair"],
+    [credential({ clientCertificateData: "c" }), "exec plugin returned only certificate or key, not both"],
+    ["a: b: c", "decoding stdout: yaml: mapping values are not allowed in this context"],
+  ])("that says %j gives no credentials", async (answer, message) => {
+    const { exec, cluster } = parts(says(answer));
+    await expect(execPlugin(exec, cluster, undefined).issued()).rejects.toThrow(`getting credentials: ${message}`);
+  });
+  it("may be missing, fail, or want a terminal", async () => {
+    const run = (more: object) => {
+      const { exec, cluster } = parts(more);
+      return execPlugin(exec, cluster, undefined).issued();
+    };
+    await expect(run({ command: "mockube-has-none", installHint: "Install it." })).rejects.toThrow(
+      /^getting credentials: exec: executable mockube-has-none not found\n\nIt looks like .*\n\nInstall it\.$/s,
+    );
+    await expect(run({ command: "false" })).rejects.toThrow("getting credentials: exec: executable false failed with exit code 1");
+    if (!process.stdin.isTTY)
+      await expect(run({ interactiveMode: "Always" })).rejects.toThrow("exec plugin cannot support interactive mode: standard input is not a terminal");
+  });
+});

@@ -1,0 +1,53 @@
+import { describe, expect, it } from "vitest";
+import { createClient } from "../../client/index.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { PipelineReplicas } from "../../server/pipeline/types.js";
+import { type World, world } from "../server/pipeline/world.js";
+import { replicaOf } from "../server/replica/direct.js";
+
+/** A client for which all writes are long. */
+function clientOf(made: World, accepted: string[] = []) {
+  const replica = replicaOf(made);
+  const replicas: PipelineReplicas = {
+    isLarge: () => true,
+    isLargeObject: () => true,
+    async write({ method, url, type, body, isWhole, user, userAgent }) {
+      accepted.push(isWhole ? "all" : "metadata");
+      const headers = { "content-type": type, "user-agent": userAgent };
+      const answer = await replica.answer({ method, url, headers, body: Buffer.from(body), user, trusted: true });
+      expect(answer.code, Buffer.from(answer.body).toString()).toBeLessThan(300);
+      return JSON.parse(Buffer.from(answer.body).toString()) as KubeObject;
+    },
+  };
+  return createClient({ ...made.services, replicas }, "system:apiserver", "manager");
+}
+
+describe("long writes of controllers", () => {
+  it("change what is stored, under the controller's name", async () => {
+    const made = await world();
+    const maps = clientOf(made).resource({ group: "", version: "v1", resource: "configmaps" });
+    await maps.create("default", { metadata: { name: "a" }, data: { a: "1", b: "2" } });
+    const changed = await maps.modify("default", "a", (current) => ({ ...current, data: { b: "3" } }));
+    expect(changed).toBe(made.get("configmaps/a"));
+    expect([changed.data, changed.metadata.managedFields?.map(({ manager }) => manager)]).toEqual([{ b: "3" }, ["manager"]]);
+  });
+
+  it("resolve also where the last finalizer goes, and the object with it", async () => {
+    const made = await world();
+    const maps = clientOf(made).resource({ group: "", version: "v1", resource: "configmaps" });
+    await maps.create("default", { metadata: { name: "a", finalizers: ["a.com/b"] } });
+    await maps.delete("default", "a");
+    const last = await maps.modify("default", "a", (current) => ({ ...current, metadata: { ...current.metadata, finalizers: undefined } }));
+    expect([last.metadata.name, made.has("configmaps/a")]).toEqual(["a", false]);
+  });
+
+  it("to a subresource are answered in full", async () => {
+    const made = await world();
+    await made.create("pods/web", { spec: { containers: [{ name: "web", image: "nginx" }] } });
+    const accepted: string[] = [];
+    const pods = clientOf(made, accepted).resource({ group: "", version: "v1", resource: "pods" });
+    const binding = { apiVersion: "v1", kind: "Binding", metadata: { name: "web" }, target: { kind: "Node", name: "node-0" } };
+    expect((await pods.createSubresource("default", "web", "binding", binding)).status).toBe("Success");
+    expect([accepted, made.get("pods/web").spec?.nodeName]).toEqual([["all"], "node-0"]);
+  });
+});

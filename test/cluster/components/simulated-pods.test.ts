@@ -1,0 +1,36 @@
+import packet from "dns-packet";
+import { describe, expect, it } from "vitest";
+import { toForwardedAnswer } from "../../../cluster/components/simulated-pods.js";
+import { wire } from "../../support/cluster.js";
+
+describe("names outside of the cluster", () => {
+  it.each([
+    [5, "NXDOMAIN"],
+    [3, "NXDOMAIN"],
+    [2, "SERVFAIL"],
+    [0, "NOERROR"],
+  ])("rcode %d is %s in a pod", (rcode, name) => {
+    const sent = packet.encode({ type: "response", id: 7, flags: rcode, questions: [{ type: "A", name: "example.com" }] });
+    const before = sent.toString("hex");
+    expect(packet.decode(Buffer.from(toForwardedAnswer(sent)))).toMatchObject({ id: 7, rcode: name, questions: [{ name: "example.com" }] });
+    expect(sent.toString("hex")).toBe(before);
+  });
+});
+
+describe("a program that never rests", () => {
+  it("keeps nobody waiting", async () => {
+    const wired = await wire({ nodes: 1, environment: "none", pace: "instant" });
+    try {
+      const pods = "/api/v1/namespaces/default/pods";
+      const container = { name: "main", image: "busybox:1.36", command: ["sh", "-c", "while true; do date; done"] };
+      await wired.api.ask("POST", pods, { body: { metadata: { name: "busy" }, spec: { containers: [container] } } });
+      await wired.cluster.settle();
+      expect((await wired.api.get(`${pods}/busy`)).body.status.phase).toBe("Running");
+      await wired.api.ask("POST", pods, { body: { metadata: { name: "idle" }, spec: { containers: [{ name: "main", image: "nginx" }] } } });
+      await wired.cluster.settle();
+      expect((await wired.api.get(`${pods}/idle`)).body.status.phase).toBe("Running");
+    } finally {
+      await wired.stop();
+    }
+  });
+});

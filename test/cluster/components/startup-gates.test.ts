@@ -1,0 +1,30 @@
+import { setImmediate as turn } from "node:timers/promises";
+import { describe, expect, it } from "vitest";
+import { createStartupGates } from "../../../cluster/components/startup-gates.js";
+import { createActivity } from "../../../client/component/activity.js";
+
+describe("a client that looks into a pod while the cluster is never idle", () => {
+  function busy(isLate: boolean) {
+    const activity = createActivity();
+    activity.begin();
+    const known = new Set(["seen"]);
+    const { awake } = createStartupGates({ wake: async () => {}, late: isLate ? { acts: async () => {} } : undefined }, activity, (uid) => known.has(uid));
+    const outcome = (uid: string): Promise<string> => Promise.race([awake(uid).then(() => "goes on"), turn().then(() => "waits")]);
+    return { activity, known, awake, outcome };
+  }
+
+  it("waits only for its own pod in a large cluster", async () => {
+    const { known, awake, outcome } = busy(true);
+    expect([await outcome("seen"), await outcome("unseen")]).toEqual(["goes on", "waits"]);
+    const waiting = awake("unseen");
+    known.add("unseen");
+    await waiting;
+  });
+
+  it("waits until a fork has come to rest", async () => {
+    const { activity, awake, outcome } = busy(false);
+    expect(await outcome("seen")).toBe("waits");
+    activity.end();
+    await awake("seen");
+  });
+});

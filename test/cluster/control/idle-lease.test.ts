@@ -1,0 +1,36 @@
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
+import { createIdleLease } from "../../../cluster/control/idle-lease.js";
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+it("a lease ends when nobody has held it for its time, and only then", () => {
+  const ended = vi.fn();
+  const lease = createIdleLease(1000, ended);
+  vi.advanceTimersByTime(999);
+  const [first, second] = [lease.hold(), lease.hold()];
+  vi.advanceTimersByTime(5000);
+  first();
+  // once is enough
+  first();
+  vi.advanceTimersByTime(5000);
+  expect(ended).not.toHaveBeenCalled();
+  second();
+  vi.advanceTimersByTime(999);
+  expect(ended).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(1);
+  expect(ended).toHaveBeenCalledOnce();
+  lease.hold()();
+  vi.advanceTimersByTime(5000);
+  expect(ended).toHaveBeenCalledOnce();
+});
+
+it("a lease that was ended says nothing more", () => {
+  const ended = vi.fn();
+  const lease = createIdleLease(1000, ended);
+  const release = lease.hold();
+  lease.end();
+  release();
+  vi.advanceTimersByTime(5000);
+  expect(ended).not.toHaveBeenCalled();
+});

@@ -1,0 +1,30 @@
+import { describe, expect, it } from "vitest";
+import { PortHistory } from "../../../../cluster/copies/fork/ports.js";
+
+describe("the port of a fork that has ended", () => {
+  /** A system that offers these ports, one after the other. */
+  function offering(...ports: number[]) {
+    const open = new Set<number>();
+    const listen = async () => {
+      const port = ports.shift() ?? Number.NaN;
+      open.add(port);
+      return { port, close: () => void open.delete(port) };
+    };
+    return { listen, open };
+  }
+  it("is not that of another: a client that was left running would go on there", async () => {
+    const ports = new PortHistory();
+    const system = offering(5, 6, 5, 6, 7);
+    const taken = [await ports.take(system.listen), await ports.take(system.listen)];
+    for (const door of taken) door.close();
+    expect((await ports.take(system.listen)).port).toBe(7);
+    expect([...system.open]).toEqual([7]);
+  });
+  it("is free again when thousands have come after it, so that there always is one", async () => {
+    const ports = new PortHistory();
+    const many = Array.from({ length: 4001 }, (_, port) => port);
+    const system = offering(...many, 0);
+    for (const _ of many) await ports.take(system.listen);
+    expect((await ports.take(system.listen)).port).toBe(0);
+  });
+});

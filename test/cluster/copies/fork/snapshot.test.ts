@@ -1,0 +1,69 @@
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { until, type Wired, wire } from "../../../support/cluster.js";
+
+const NAMESPACE = "/api/v1/namespaces/default";
+const WHEELS = "/apis/example.org/v1/namespaces/default/wheels";
+const definition = {
+  metadata: { name: "wheels.example.org" },
+  spec: {
+    group: "example.org",
+    names: { plural: "wheels", kind: "Wheel" },
+    scope: "Namespaced",
+    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } } }],
+  },
+};
+const pod = {
+  metadata: { name: "web" },
+  spec: {
+    containers: [{ name: "main", image: "busybox:1.36", command: ["sleep", "infinity"], volumeMounts: [{ name: "data", mountPath: "/data" }] }],
+    volumes: [{ name: "data", emptyDir: {} }],
+  },
+};
+
+let wired: Wired;
+beforeAll(async () => {
+  wired = await wire({ nodes: 1, environment: "kind" });
+  const { api, cluster } = wired;
+  await api.ask("POST", `${NAMESPACE}/configmaps`, { body: { metadata: { name: "kept" }, data: { text: "first" } } });
+  await api.ask("POST", `${NAMESPACE}/pods`, { body: pod });
+  await api.ask("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", { body: definition });
+  await cluster.settle();
+  await api.ask("POST", WHEELS, { body: { apiVersion: "example.org/v1", kind: "Wheel", metadata: { name: "front" }, size: 28 } });
+  await cluster.exec("pod/web", ["sh", "-c", "echo first > /data/file"]);
+  await cluster.settle();
+});
+afterAll(() => wired.stop());
+
+describe("snapshots", () => {
+  it("a cluster comes back to what it was, more than once; clients that watch are told, and revisions go on", async () => {
+    const { api, cluster } = wired;
+    const snapshot = await cluster.snapshot();
+    for (const round of [1, 2]) {
+      const heard: string[] = [];
+      const informer = cluster.informers.informer({ group: "", version: "v1", resource: "configmaps" });
+      const leave = informer.handle({
+        update: ({ metadata, data }) => void heard.push(`${metadata.name} ${data?.text}`),
+        delete: ({ metadata }) => void heard.push(`${metadata.name} gone`),
+      });
+      await api.ask("PUT", `${NAMESPACE}/configmaps/kept`, { body: { metadata: { name: "kept" }, data: { text: "second" } } });
+      await api.ask("POST", `${NAMESPACE}/configmaps`, { body: { metadata: { name: "new" } } });
+      await cluster.exec("pod/web", ["sh", "-c", "echo second > /data/file"]);
+      await api.ask("DELETE", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/wheels.example.org");
+      await api.ask("DELETE", `${NAMESPACE}/pods/web?gracePeriodSeconds=0`);
+      await until(
+        async () => (await api.get(WHEELS)).code,
+        (code) => code === 404,
+      );
+      const before = Number((await api.get(NAMESPACE.slice(0, -8))).body.metadata.resourceVersion);
+
+      await cluster.restore(snapshot);
+      leave();
+      expect(heard).toEqual(["kept second", "kept first", "new gone"]);
+      const { body } = await api.get(`${NAMESPACE}/configmaps/kept`);
+      expect([round, body.data, Number(body.metadata.resourceVersion) > before]).toEqual([round, { text: "first" }, true]);
+      expect((await api.get(`${NAMESPACE}/configmaps/new`)).code).toBe(404);
+      expect((await api.get(`${WHEELS}/front`)).body).toMatchObject({ kind: "Wheel", size: 28 });
+      expect((await cluster.exec("pod/web", ["cat", "/data/file"])).stdout).toBe("first\n");
+    }
+  });
+});

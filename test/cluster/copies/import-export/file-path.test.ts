@@ -1,0 +1,31 @@
+import { describe, expect, it } from "vitest";
+import { exportFilePath, escapePathSegment } from "../../../../cluster/copies/import-export/file-path.js";
+
+describe("where an object's file is", () => {
+  it.each([
+    [{ apiVersion: "apps/v1", name: "statefulsets" }, { name: "web", namespace: "default" }, "default/statefulsets.apps/web.yaml"],
+    [{ apiVersion: "v1", name: "configmaps" }, { name: "a.b-c", namespace: "shop" }, "shop/configmaps/a.b-c.yaml"],
+    [{ apiVersion: "v1", name: "nodes" }, { name: "node-0" }, "_cluster/nodes/node-0.yaml"],
+  ])("%j %j", (resource, metadata, place) => expect(exportFilePath(resource, { metadata })).toBe(place));
+
+  it.each([
+    ["system:node", "system%3anode"],
+    ["a%3ab", "a%253ab"],
+    ["Admin", "Admin~1"],
+    ["ADMIN", "ADMIN~1f"],
+    ["admin", "admin"],
+    [".hidden", "%2ehidden"],
+    ["con", "%63on"],
+    ["COM1.x", "%43OM1.x~18"],
+    ["control", "control"],
+    ["what is this?", "what%20is%20this%3f"],
+    ["ä", "%c3%a4"],
+  ])("%s is %s", (name, expected) => expect(escapePathSegment(name)).toBe(expected));
+
+  it("names are told apart where capitals are not, and where files have short names only", () => {
+    const names = ["shop", "Shop", "sHop", "SHOP", "shop~1", "a".repeat(253), `${"a".repeat(252)}b`, "A".repeat(253), "ä".repeat(250)];
+    const files = names.map((name) => `${escapePathSegment(name)}.yaml`);
+    expect(new Set(files.map((file) => file.toLowerCase())).size).toBe(names.length);
+    expect(Math.max(...files.map((file) => Buffer.byteLength(file)))).toBeLessThan(256);
+  });
+});

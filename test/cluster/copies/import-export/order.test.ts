@@ -1,0 +1,56 @@
+import { describe, expect, it } from "vitest";
+import { isBuiltIn } from "../../../../cluster/copies/import-export/groups.js";
+import { sortByInstallOrder } from "../../../../cluster/copies/import-export/order.js";
+import { apiVersionOf } from "../../../../api/kinds/kind.js";
+import type { OwnerReference } from "../../../../api/kinds/object.js";
+import { KINDS } from "../../../../api/kinds/registry.js";
+
+/** `apps/v1 Deployment shop/web < v1 Pod shop/a`: what stands behind `<` owns it. */
+function parse(text: string) {
+  const [self, owner] = text.split(" < ").map((one) => {
+    const [apiVersion, kind, place] = one.split(" ");
+    const [namespace, name] = place.includes("/") ? place.split("/") : [undefined, place];
+    return { apiVersion, kind, metadata: { name, namespace } };
+  });
+  const ownerReferences = owner && [{ apiVersion: owner.apiVersion, kind: owner.kind, name: owner.metadata.name } as OwnerReference];
+  return { text, object: { ...self, metadata: { ...self.metadata, ownerReferences } } };
+}
+
+describe("the order in which objects can be created", () => {
+  it.each<[string, string[]]>([
+    [
+      "what others need comes first",
+      [
+        "apiextensions.k8s.io/v1 CustomResourceDefinition a.b.c",
+        "v1 Namespace shop",
+        "v1 ServiceAccount shop/a",
+        "v1 ConfigMap shop/a",
+        "v1 Service shop/a",
+        "apps/v1 Deployment shop/a",
+        "serving.knative.dev/v1 Service shop/a",
+        "admissionregistration.k8s.io/v1 ValidatingWebhookConfiguration a",
+      ],
+    ],
+    ["owners come before what they own", ["apps/v1 Deployment a/x", "apps/v1 ReplicaSet a/x < apps/v1 Deployment a/x", "v1 Pod a/x < apps/v1 ReplicaSet a/x"]],
+    ["an owner may be of the whole cluster", ["example.com/v1 Shop x", "v1 ConfigMap a/x < example.com/v1 Shop x"]],
+    ["an owner in another version", ["example.com/v2 Shop a/x", "v1 ConfigMap a/x < example.com/v1 Shop a/x"]],
+  ])("%s", (_, expected) => {
+    for (const given of [expected, expected.toReversed()]) expect(sortByInstallOrder(given.map(parse)).map(({ text }) => text)).toEqual(expected);
+  });
+  it("all groups of the server are built in, and no others", () => {
+    expect(KINDS.map(apiVersionOf).filter((apiVersion) => !isBuiltIn(apiVersion))).toEqual([]);
+    expect(["snapshot.storage.k8s.io/v1", "cluster.x-k8s.io/v1", "example.com/v1"].filter(isBuiltIn)).toEqual([]);
+  });
+  it("those alike stay as they are", () => {
+    const given = ["v1 Pod a/c", "v1 Pod a/a", "v1 Pod a/b"];
+    expect(sortByInstallOrder(given.map(parse)).map(({ text }) => text)).toEqual(given);
+  });
+  it("a circle of owners loses nothing, nor do owners that are not there", () => {
+    const given = ["v1 Pod a/a < v1 Pod a/b", "v1 Pod a/b < v1 Pod a/a", "v1 Pod a/c < v1 Pod a/none"];
+    expect(sortByInstallOrder(given.map(parse))).toHaveLength(3);
+  });
+  it("a chain of owners of any length", () => {
+    const given = Array.from({ length: 20_000 }, (_, i) => parse(`v1 Pod a/${i} < v1 Pod a/${i + 1}`));
+    expect(sortByInstallOrder(given).at(0)?.text).toBe("v1 Pod a/19999 < v1 Pod a/20000");
+  });
+});

@@ -1,0 +1,137 @@
+import { Resolver } from "node:dns/promises";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { type Cluster, type FaultOptions, startCluster } from "../../../cluster/index.js";
+import { Api } from "../../support/http.js";
+
+let cluster: Cluster;
+let api: Api;
+beforeAll(async () => {
+  cluster = await startCluster({ nodes: 1, environment: "kind", clock: "manual" });
+  api = new Api(cluster.url, cluster);
+});
+afterAll(async () => {
+  api?.close();
+  await cluster?.stop();
+});
+
+const NAME = "kubernetes.default.svc.cluster.local";
+
+describe("faults: names", () => {
+  const ask = async (name = NAME, timeout = 30_000): Promise<string> => {
+    const resolver = new Resolver({ timeout, tries: 1 });
+    resolver.setServers([`127.0.0.1:${cluster.dnsPort}`]);
+    return resolver.resolve4(name).then(
+      (addresses) => addresses.join(),
+      (error: { code: string }) => error.code,
+    );
+  };
+  const cases: readonly [FaultOptions, string][] = [
+    [{ dns: "SERVFAIL" }, "ESERVFAIL"],
+    [{ dns: "NXDOMAIN", name: `${NAME}.` }, "ENOTFOUND"],
+    [{ dns: "REFUSED", name: "*.svc.cluster.local" }, "EREFUSED"],
+    [{ dns: "silent", name: "KUBERNETES.*" }, "ETIMEOUT"],
+    [{ dns: "SERVFAIL", name: "other.default.svc.cluster.local" }, "10.96.0.1"],
+  ];
+  it.each(cases)("%j: %s", async (options, answer) => {
+    // an answer that is kept must not get past the fault
+    expect(await ask()).toBe("10.96.0.1");
+    const fault = cluster.fault(options);
+    expect(await (answer === "ETIMEOUT" ? ask(NAME, 50) : ask())).toBe(answer);
+    await fault.end();
+    expect(await ask()).toBe("10.96.0.1");
+  });
+});
+
+describe("faults: volumes and nodes", () => {
+  it("a claim gets no volume, says why, and has one later", async () => {
+    const claims = cluster.client.resource({ group: "", version: "v1", resource: "persistentvolumeclaims" });
+    const fault = cluster.fault({ claim: "data-*", message: "no space left in zone a" });
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+    const pod = { containers: [{ name: "c", image: "nginx" }], volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data-0" } }] };
+    await claims.create("default", { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data-0" }, spec } as never);
+    await cluster.client
+      .resource({ group: "", version: "v1", resource: "pods" })
+      .create("default", { apiVersion: "v1", kind: "Pod", metadata: { name: "user" }, spec: pod } as never);
+    await cluster.time?.settle(5_000);
+    const phase = async () => ((await claims.get("default", "data-0")) as unknown as { status: { phase: string } }).status.phase;
+    expect([await phase(), fault.hits > 0]).toEqual(["Pending", true]);
+    const { body } = await api.get("/api/v1/namespaces/default/events?fieldSelector=reason=ProvisioningFailed");
+    expect(body.items[0].message).toBe(
+      'failed to provision volume with StorageClass "standard": rpc error: code = ResourceExhausted desc = no space left in zone a',
+    );
+    await fault.end();
+    await cluster.time?.settle();
+    expect(await phase()).toBe("Bound");
+  });
+
+  it("a node is lost, and comes back", async () => {
+    const ready = async (): Promise<string> => {
+      const { body } = await api.get("/api/v1/nodes/node-0");
+      return body.status.conditions.find(({ type }: { type: string }) => type === "Ready").status;
+    };
+    const fault = await cluster.fault({ node: "node-0" });
+    await cluster.time?.advance(60_000);
+    expect(await ready()).toBe("Unknown");
+    await fault.end();
+    await cluster.time?.advance(60_000);
+    expect(await ready()).toBe("True");
+    await expect(cluster.fault({ node: "node-9" })).rejects.toThrow('nodes "node-9" not found');
+  });
+});
+
+describe("faults: over HTTP, for any language", () => {
+  const faults = (method: string, query = "") => api.ask(method, `/mockube/faults${query}`);
+
+  it("are added, listed and removed", async () => {
+    const { body } = await faults("POST", "?verb=get&verb=list&resource=secrets&error=503&times=2");
+    const codes = [];
+    for (let i = 0; i < 3; i++) codes.push((await api.get("/api/v1/secrets")).code);
+    expect(codes).toEqual([503, 503, 200]);
+    const options = { verb: ["get", "list"], resource: "secrets", error: 503, times: 2 };
+    expect((await faults("GET")).body).toEqual({ faults: [{ id: body.id, hits: 2, options }] });
+    expect([(await faults("DELETE", `?id=${body.id}`)).code, (await faults("DELETE", `?id=${body.id}`)).code]).toEqual([200, 404]);
+    expect((await faults("GET")).body).toEqual({ faults: [] });
+  });
+
+  it.each([
+    ["?error=x", "error must be a whole number, from 400 to 599"],
+    ["?error=500&times=", "times must be a whole number, 1 or more"],
+    ["?reset=yes", "reset must be true"],
+    ["?verb=get", "a fault needs one of error, reset, delay, watch, stale, dns, claim or node"],
+    ["?dns=slow", "dns must be SERVFAIL, NXDOMAIN, REFUSED or silent"],
+    ["?claim=a&error=500", "there is no option error, only claim, namespace, message, times, skip or chance"],
+    ["?node=a&times=1", "there is no option times, only node"],
+    ["?delay=5&delayMs=5", "delayMs and delay say the same: choose one"],
+    ["?delayMs=2s", "delayMs must be a number"],
+    ["?erorr=500", "there is no option erorr, only verb, "],
+  ])("%s is refused: %s", async (query, message) => {
+    const { code, body } = await faults("POST", query);
+    expect([code, body.message]).toEqual([400, expect.stringContaining(message)]);
+  });
+
+  it("a name can say its unit", async () => {
+    const { body } = await faults("POST", "?resource=secret&error=503&delayMs=5&retryAfterSeconds=7");
+    expect((await faults("GET")).body.faults).toMatchObject([{ options: { delay: 5, retryAfter: 7 } }]);
+    expect((await api.get("/api/v1/secrets")).headers["retry-after"]).toBe("7");
+    await faults("DELETE", `?id=${body.id}`);
+  });
+});
+
+describe("faults: the cluster's own controllers", () => {
+  const pods = async (app: string): Promise<number> => (await api.get(`/api/v1/namespaces/default/pods?labelSelector=app=${app}`)).body.items.length;
+
+  it.each<[string, string, string | undefined, number]>([
+    ["do not feel them", "spared", undefined, 1],
+    ["do, where their user is named", "named", "system:serviceaccount:kube-system:replicaset-controller", 0],
+  ])("%s", async (_name, app, user, made) => {
+    const fault = cluster.fault({ verb: "create", resource: "pods", error: 500, user });
+    const template = { metadata: { labels: { app } }, spec: { containers: [{ name: "c", image: "nginx" }] } };
+    const spec = { replicas: 1, selector: { matchLabels: { app } }, template };
+    await api.ask("POST", "/apis/apps/v1/namespaces/default/replicasets", { body: { metadata: { name: app }, spec } });
+    await cluster.settle();
+    expect(await pods(app)).toBe(made);
+    await fault.end();
+    await cluster.time?.settle();
+    expect(await pods(app)).toBe(1);
+  });
+});

@@ -1,0 +1,55 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { createClientCaProvider } from "../../../cluster/identity/client-ca.js";
+import { authority } from "../../support/pki.js";
+
+const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-clientca-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+const file = path.join(folder, "ca.crt");
+const [own, one, two] = ["own", "one", "two"].map((name) => authority(`CN=${name}`).cert) as [string, string, string];
+
+describe("authorities of client certificates", () => {
+  it("are the cluster's own and those of the file, which is read again when it changes", () => {
+    let now = 0;
+    const errors: string[] = [];
+    writeFileSync(file, one);
+    const authorities = createClientCaProvider(
+      own,
+      file,
+      ({ message }) => errors.push(message),
+      () => now,
+    );
+    const count = (): number => {
+      now += 1000;
+      return authorities().certificates.length;
+    };
+    const first = authorities();
+    expect([count(), authorities() === first]).toEqual([2, true]);
+    writeFileSync(file, one + two);
+    expect([authorities() === first, count()]).toEqual([true, 3]);
+    writeFileSync(file, "nothing");
+    expect([count(), count(), errors]).toEqual([
+      3,
+      3,
+      [`${file} has no authorities for client certificates: data does not contain any valid RSA or ECDSA certificates`],
+    ]);
+    rmSync(file);
+    expect([count(), errors.length]).toEqual([3, 2]);
+    writeFileSync(file, two);
+    expect([count(), authorities().pem.match(/BEGIN/g)?.length]).toEqual([2, 2]);
+  });
+
+  it.each([
+    ["nothing", "nothing", "data does not contain any valid RSA or ECDSA certificates"],
+    ["a certificate that is cut off", one.replace(/\n.*\n-----END/, "\n-----END"), "has no authorities for client certificates"],
+  ])("a cluster does not start with %s in the file", (_, text, message) => {
+    writeFileSync(file, text);
+    expect(() => createClientCaProvider(own, file, () => {})).toThrow(message);
+  });
+
+  it("a cluster does not start without the file", () => {
+    expect(() => createClientCaProvider(own, path.join(folder, "missing"), () => {})).toThrow("no such file");
+  });
+});

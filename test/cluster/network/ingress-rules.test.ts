@@ -1,0 +1,141 @@
+import { describe, expect, it } from "vitest";
+import { matchHost, matchRoute } from "../../../cluster/network/ingress/match.js";
+import { buildRoutingTable } from "../../../cluster/network/ingress/table.js";
+
+type Path = readonly [type: string, path: string, service: string];
+
+const ingress = (name: string, rules: Readonly<Record<string, readonly Path[]>>, more: object = {}, annotations: Record<string, string> = {}) => ({
+  metadata: {
+    name,
+    namespace: "default",
+    creationTimestamp: `2026-01-01T00:00:0${name.length}Z`,
+    annotations: Object.fromEntries(Object.entries(annotations).map(([what, value]) => [`nginx.ingress.kubernetes.io/${what}`, value])),
+  },
+  spec: {
+    ...more,
+    rules: Object.entries(rules).map(([host, paths]) => ({
+      ...(host ? { host } : {}),
+      http: { paths: paths.map(([pathType, path, service]) => ({ pathType, path, backend: { service: { name: service, port: { number: 80 } } } })) },
+    })),
+  },
+});
+const fallback = (name: string) => ({ defaultBackend: { service: { name, port: { number: 80 } } } });
+
+/** `service` or `service target`; "": nobody. */
+function way(all: readonly ReturnType<typeof ingress>[], host: string, path: string): string {
+  const { backend, target } = matchRoute(matchHost(buildRoutingTable(all), host), path) ?? {};
+  return [backend?.name, target].filter((part) => part !== undefined).join(" ");
+}
+
+describe("Ingress: which rule is taken", () => {
+  // the examples of Kubernetes' own documentation
+  it.each([
+    ["Prefix", "/", "/a/b", true],
+    ["Exact", "/foo", "/foo", true],
+    ["Exact", "/foo", "/bar", false],
+    ["Exact", "/foo", "/foo/", false],
+    ["Exact", "/foo/", "/foo", false],
+    ["Prefix", "/foo", "/foo", true],
+    ["Prefix", "/foo", "/foo/", true],
+    ["Prefix", "/foo/", "/foo", true],
+    ["Prefix", "/aaa/bb", "/aaa/bbb", false],
+    ["Prefix", "/aaa/bbb", "/aaa/bbb/ccc", true],
+    ["Prefix", "/aaa/bbb", "/aaa/bbbxyz", false],
+    ["ImplementationSpecific", "/aaa/bbb", "/aaa/bbbxyz", true],
+  ])("%s %s for %s: %s", (type, wanted, path, isTaken) => {
+    expect(way([ingress("a", { "a.example": [[type, wanted, "web"]] })], "a.example", path)).toBe(isTaken ? "web" : "");
+  });
+
+  const paths: readonly Path[] = [
+    ["Prefix", "/", "root"],
+    ["Prefix", "/foo/bar", "longer"],
+    ["Prefix", "/foo", "long"],
+    ["Exact", "/foo", "exact"],
+  ];
+  it.each([
+    ["/foo", "exact"],
+    ["/foo/", "long"],
+    ["/foo/bar/x", "longer"],
+    ["/foobar", "root"],
+  ])("the longest path counts, and an exact one before all: %s", (path, service) => {
+    expect(way([ingress("a", { "a.example": paths })], "a.example", path)).toBe(service);
+  });
+
+  const hosts = ingress("a", { "a.example": [["Prefix", "/x", "own"]], "*.example": [["Prefix", "/", "star"]], "": [["Prefix", "/", "any"]] });
+  it.each([
+    ["a.example", "/x", "own"],
+    ["a.example", "/y", ""],
+    ["b.example", "/", "star"],
+    ["b.c.example", "/", "any"],
+    ["example", "/", "any"],
+    ["", "/", "any"],
+  ])("a host has its own rules, or those of its star, or all others': %s%s", (host, path, service) => {
+    expect(way([hosts], host, path)).toBe(service);
+  });
+
+  it("the oldest counts where several say something of a path", () => {
+    const rules = (service: string) => ({ "a.example": [["Prefix", "/", service]] as const });
+    expect(way([ingress("younger", rules("new")), ingress("old", rules("old"))], "a.example", "/")).toBe("old");
+  });
+
+  it("what is left goes to the default backend", () => {
+    const all = [ingress("a", { "a.example": [["Exact", "/x", "web"]] }, fallback("rest")), ingress("bb", {}, fallback("all"))];
+    expect([way(all, "a.example", "/x"), way(all, "a.example", "/"), way(all, "b.example", "/")]).toEqual(["web", "rest", "all"]);
+  });
+
+  const shop = ingress("shop", {
+    "a.example": [
+      ["Prefix", "/cart", "cart"],
+      ["Exact", "/Pay", "pay"],
+      ["Prefix", "/Pay", "help"],
+      ["Prefix", "/", "home"],
+    ],
+  });
+  const regex = ingress("regex", { "a.example": [["ImplementationSpecific", "/v[0-9]+/.*", "api"]] }, {}, { "use-regex": "true" });
+  const elsewhere = ingress("regex", { "b.example": [["ImplementationSpecific", "/v[0-9]+/.*", "api"]] }, {}, { "use-regex": "true" });
+  it.each([
+    ["/v1/x", "home", "api"],
+    ["/cartoon", "home", "cart"],
+    ["/CART", "home", "cart"],
+    ["/Pay", "pay", "pay"],
+    ["/Pay/x", "help", "pay"],
+    ["/Payment", "home", "pay"],
+    ["/other", "home", "home"],
+  ])("a regular expression of one Ingress counts for all paths of its host: %s", (path, without, within) => {
+    expect([way([shop, elsewhere], "a.example", path), way([shop, regex], "a.example", path)]).toEqual([without, within]);
+  });
+
+  it("a target that is the path itself changes nothing", () => {
+    const rules = { "a.example": [["Prefix", "/", "web"]] as const };
+    expect(way([ingress("a", rules, {}, { "rewrite-target": "/" })], "a.example", "/x")).toBe("web");
+  });
+
+  it.each([
+    [undefined, 2 ** 20],
+    ["8m", 2 ** 23],
+    ["1G", 2 ** 30],
+    ["500", 500],
+    ["2k", 2048],
+    ["0", Number.POSITIVE_INFINITY],
+    ["8mb", 2 ** 20],
+    ["-1", 2 ** 20],
+  ])("proxy-body-size %s allows %d bytes", (size, bytes) => {
+    const rules = { "a.example": [["Prefix", "/x", "web"]] as const };
+    const all = [ingress("a", rules, fallback("rest"), size === undefined ? {} : { "proxy-body-size": size })];
+    expect(["/x", "/y"].map((path) => matchRoute(matchHost(buildRoutingTable(all), "a.example"), path)?.largestBody)).toEqual([bytes, bytes]);
+  });
+
+  it.each([
+    ["/api(/|$)(.*)", "/$2", "/api/users/1", "web /users/1"],
+    ["/api(/|$)(.*)", "/$2", "/API", "web /"],
+    ["/api(/|$)(.*)", "/$2", "/apis", ""],
+    ["/api/?(.*)", "/$1", "/api/users", "web /users"],
+    ["/api", "/", "/api/users", "web /"],
+    ["/v[0-9]+/x", "/y", "/v12/x/z", "web /y"],
+    ["/v[0-9]+/x", "/y", "/v/x", ""],
+    ["/(((", "/y", "/(((", ""],
+  ])("%s with the target %s: %s", (path, target, asked, taken) => {
+    const rules = { "a.example": [["ImplementationSpecific", path, "web"]] as const };
+    expect(way([ingress("a", rules, {}, { "rewrite-target": target })], "a.example", asked)).toBe(taken);
+  });
+});

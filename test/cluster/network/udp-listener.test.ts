@@ -1,0 +1,73 @@
+import { createSocket, type Socket } from "node:dgram";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { type DatagramFlow, listenUdp } from "../../../cluster/network/udp-listener.js";
+import type { ListeningPort } from "../../../cluster/network/tcp-listener.js";
+
+interface Begun extends DatagramFlow {
+  readonly number: number;
+  readonly got: string[];
+  isClosed: boolean;
+}
+
+let door: ListeningPort;
+let client: Socket;
+const begun: Begun[] = [];
+const heard = (): Promise<string> => new Promise((resolve) => client.once("message", (message) => resolve(String(message))));
+const say = async (text: string): Promise<string> => {
+  const answer = heard();
+  client.send(text, door.port, "127.0.0.1");
+  return answer;
+};
+
+beforeEach(async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  begun.length = 0;
+  client = createSocket("udp4");
+  door = await listenUdp("127.0.0.1", 0, (answer) => {
+    const flow: Begun = {
+      number: begun.length,
+      got: [],
+      isClosed: false,
+      send(message) {
+        flow.got.push(String(message));
+        answer(Buffer.from(`${flow.number}: ${message}`));
+      },
+      close: () => {
+        flow.isClosed = true;
+      },
+    };
+    begun.push(flow);
+    return flow;
+  });
+});
+afterEach(() => {
+  door.close();
+  client.close();
+  vi.useRealTimers();
+});
+
+describe("datagrams from the machine", () => {
+  it("of one client are one flow, until nothing has been said for two minutes", async () => {
+    expect([await say("a"), await say("b")]).toEqual(["0: a", "0: b"]);
+    vi.advanceTimersByTime(119_000);
+    expect(await say("c")).toBe("0: c");
+    vi.advanceTimersByTime(119_000);
+    expect(begun.map(({ isClosed }) => isClosed)).toEqual([false]);
+    vi.advanceTimersByTime(1000);
+    expect(begun.map(({ isClosed }) => isClosed)).toEqual([true]);
+    expect(await say("d")).toBe("1: d");
+    expect(vi.getTimerCount()).toBe(1);
+  });
+
+  it("of two clients are two flows, which end with the port", async () => {
+    const first = client;
+    await say("a");
+    client = createSocket("udp4");
+    expect(await say("b")).toBe("1: b");
+    first.close();
+    door.close();
+    expect(begun.map(({ isClosed }) => isClosed)).toEqual([true, true]);
+    expect(vi.getTimerCount()).toBe(0);
+    door = { port: 0, close() {} };
+  });
+});

@@ -1,0 +1,60 @@
+import type { Socket } from "node:net";
+import { expect, it } from "vitest";
+import { createClient } from "../../../client/index.js";
+import { createKubeletAuth } from "../../../cluster/remote-nodes/auth.js";
+import { TtlCache } from "../../../cluster/remote-nodes/ttl-cache.js";
+import { silentLog } from "../../../client/component/context.js";
+import type { Authenticator } from "../../../server/auth/authenticator.js";
+import { reject } from "../../../server/auth/authenticator.js";
+import { world } from "../../server/pipeline/world.js";
+
+const jane = { name: "jane", groups: ["readers"] };
+const authenticator: Authenticator = { request: () => jane, token: (token, audiences) => (token === "janes" ? { user: jane, audiences } : reject("unknown")) };
+
+it("a kubelet asks the API server who a client is, and what it may do", async () => {
+  const { services, clock, create } = await world({ authenticator });
+  const access = await createKubeletAuth(createClient(services), clock, silentLog);
+  const asks = (authorization?: string) => access.authenticator.request({ headers: { authorization }, socket: {} as Socket });
+  expect(await asks("Bearer janes")).toMatchObject({ name: "jane", groups: ["readers", "system:authenticated"] });
+  expect(await asks("Bearer stolen")).toBeUndefined();
+  expect(await asks()).toMatchObject({ name: "system:anonymous" });
+
+  const metrics = { user: jane, verb: "get", group: "", resource: "nodes", subresource: "metrics", name: "n", namespace: "" };
+  expect(await access.authorizer.authorize(metrics)).toEqual({ allowed: false });
+  const rules = [{ apiGroups: [""], resources: ["nodes/metrics"], verbs: ["get"] }];
+  await create("clusterroles/metrics", { metadata: { name: "metrics" }, rules });
+  const subjects = [{ kind: "Group", apiGroup: "rbac.authorization.k8s.io", name: "readers" }];
+  await create("clusterrolebindings/metrics", {
+    metadata: { name: "metrics" },
+    roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "metrics" },
+    subjects,
+  });
+  // a refusal is valid for half a minute
+  expect(await access.authorizer.authorize(metrics)).toEqual({ allowed: false });
+  clock.advance(30_000);
+  expect(await access.authorizer.authorize(metrics)).toEqual({ allowed: true });
+  expect(await access.authorizer.authorize({ ...metrics, subresource: "proxy" })).toEqual({ allowed: false });
+  access.stop();
+});
+
+it("a network error while reading the authorities adds no warning to those of the outage", async () => {
+  const { clock } = await world();
+  const warnings: string[] = [];
+  const log = { ...silentLog, warn: (_: object, message: string) => void warnings.push(message) };
+  const start = async (get: () => Promise<unknown>) => (await createKubeletAuth({ resource: () => ({ get }) } as never, clock, log)).stop();
+  await start(() => Promise.reject(new Error("timeout")));
+  expect(warnings).toEqual([]);
+  await start(async () => ({ data: { "client-ca-file": "not a certificate" } }));
+  expect(warnings).toEqual(["cannot update the authorities of client certificates"]);
+});
+
+it("remembers a limited number of answers, and no failures", async () => {
+  let asked = 0;
+  const known = new TtlCache<number>(() => 0);
+  const ask = async (): Promise<number> => ++asked;
+  expect(await Promise.all([known.getOrLoad("a", ask, 10), known.getOrLoad("a", ask, 10)])).toEqual([1, 1]);
+  await expect(known.getOrLoad("b", () => Promise.reject(new Error("no answer")), 10)).rejects.toThrow("no answer");
+  expect(await known.getOrLoad("b", ask, 10)).toBe(2);
+  for (let i = 0; i < TtlCache.MAX_ENTRIES; i++) await known.getOrLoad(String(i), ask, 10);
+  expect(await known.getOrLoad("a", ask, 10)).toBe(TtlCache.MAX_ENTRIES + 3);
+});

@@ -1,0 +1,44 @@
+import { describe, expect, it } from "vitest";
+import { startCluster } from "../../../cluster/index.js";
+import { nextLeapTarget, type ManualTime } from "../../../cluster/time/settle.js";
+
+const MINUTE = 60_000;
+const DAY = 24 * 60 * MINUTE;
+const CRON_JOBS = { group: "batch", version: "v1", resource: "cronjobs" };
+const JOBS = { group: "batch", version: "v1", resource: "jobs" };
+const NODES = { group: "", version: "v1", resource: "nodes" };
+
+describe("a clock that is moved over many days", () => {
+  it.each([
+    ["something has just changed", { changed: -1000, wanted: DAY }, undefined],
+    ["it is quiet: to what somebody waits for", { changed: -MINUTE, wanted: DAY }, DAY],
+    ["what somebody waits for is near", { changed: -MINUTE, wanted: 5000 }, undefined],
+    ["nobody waits: the end is gone through from timer to timer", { changed: -MINUTE, until: DAY }, DAY - 2 * MINUTE],
+    ["nobody knows what has changed", { changed: Number.POSITIVE_INFINITY, wanted: DAY }, undefined],
+  ])("%s", (_, { changed, wanted, until }: { changed: number; wanted?: number; until?: number }, to) => {
+    expect(nextLeapTarget(0, changed, wanted, until)).toBe(to);
+  });
+
+  it("a daily CronJob runs each day at its time, and nodes do not report for each minute in between", async () => {
+    await using cluster = await startCluster({ clock: "manual", nodes: 3 });
+    const { client } = cluster;
+    const time = cluster.time as ManualTime;
+    const first = Math.ceil(time.now() / DAY) * DAY;
+    await time.advance(first - time.now());
+    const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: "busybox", command: ["true"] }] } };
+    await client.resource(CRON_JOBS).create("default", {
+      metadata: { name: "daily" },
+      spec: { schedule: "30 3 * * *", successfulJobsHistoryLimit: 100, jobTemplate: { spec: { template } } },
+    });
+    const before = (await client.resource(NODES).list("")).resourceVersion;
+    await time.advance(30 * DAY);
+    const jobs = (await client.resource(JOBS).list("default")).items;
+    const times = jobs.map(({ metadata, status }) => [metadata.creationTimestamp, status?.succeeded]).sort();
+    const due = Array.from({ length: 30 }, (_, day) => [new Date(first + day * DAY + 210 * MINUTE).toISOString().replace(".000", ""), 1]);
+    expect(times).toEqual(due);
+    const nodes = await client.resource(NODES).list("");
+    expect(nodes.items.map(({ status }) => status.conditions.find(({ type }: { type: string }) => type === "Ready").status)).toEqual(["True", "True", "True"]);
+    // with a report of each node every ten seconds there would be 777,600
+    expect(Number(nodes.resourceVersion) - Number(before)).toBeLessThan(3000);
+  });
+});

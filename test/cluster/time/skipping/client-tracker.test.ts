@@ -1,0 +1,43 @@
+import { EventEmitter } from "node:events";
+import type { Server } from "node:http";
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { createClientTracker } from "../../../../cluster/time/skipping/client-tracker.js";
+
+const POD = "/api/v1/namespaces/default/pods/web-0";
+
+afterEach(() => vi.useRealTimers());
+
+describe("who has deleted a pod", () => {
+  const server = new EventEmitter();
+  const guests = createClientTracker(() => {});
+  guests.observe(server as Server, () => true);
+  /** A request that has been answered. */
+  const ask = (socket: { readonly destroyed: boolean }, method: string, url: string): void => {
+    const response = Object.assign(new EventEmitter(), { headersSent: true });
+    server.emit("request", { method, url, socket }, response);
+    response.emit("close");
+  };
+  it.each([
+    ["watches it go", (socket: { destroyed: boolean }) => ask(socket, "GET", "/api/v1/namespaces/default/pods?fieldSelector=metadata.name%3Dweb-0&watch=true")],
+    [
+      "leaves",
+      (socket: { destroyed: boolean }) => {
+        socket.destroyed = true;
+      },
+    ],
+    ["does neither for long", () => void vi.advanceTimersByTime(501)],
+  ])("is waited for until he %s", (_, act) => {
+    vi.useFakeTimers();
+    const socket = { destroyed: false };
+    ask(socket, "DELETE", POD);
+    ask(socket, "GET", POD);
+    expect(guests.hasPendingRequests).toBe(true);
+    act(socket);
+    expect(guests.hasPendingRequests).toBe(false);
+  });
+  it("others are not", () => {
+    ask({ destroyed: false }, "DELETE", "/api/v1/namespaces/default/configmaps/a");
+    ask({ destroyed: false }, "DELETE", "/api/v1/namespaces/default/pods?labelSelector=a%3Db");
+    expect(guests.hasPendingRequests).toBe(false);
+  });
+});

@@ -1,0 +1,142 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import https from "node:https";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { STOPPED } from "../../../../kubelet/node/status.js";
+import { until, type Wired, wire } from "../../../support/cluster.js";
+import type { Doc } from "../../../support/http.js";
+
+/** Times in objects are whole seconds. */
+const SECOND = 1000;
+const HOUR = 3_600_000;
+const YEAR = 365 * 24 * HOUR;
+const PODS = "/api/v1/namespaces/default/pods";
+const JOBS = "/apis/batch/v1/namespaces/default/jobs";
+const CRON_JOBS = "/apis/batch/v1/namespaces/default/cronjobs";
+
+let w: Wired;
+beforeAll(async () => {
+  w = await wire({ clock: "skipping", nodes: 2 });
+});
+afterAll(() => w.stop());
+
+const now = (): number => w.cluster.clock.now();
+const make = async (url: string, body: object): Promise<Doc> => {
+  const answer = await w.api.ask("POST", url, { body });
+  expect(answer.code).toBe(201);
+  return answer.body;
+};
+const read = async (url: string): Promise<Doc> => (await w.api.get(url)).body;
+const pod = (command: readonly string[], restartPolicy = "Never"): Doc => ({
+  spec: { restartPolicy, containers: [{ name: "a", image: "busybox", command }] },
+});
+const condition = ({ status }: Doc, type: string): string | undefined => status?.conditions?.find((c: Doc) => c.type === type)?.status;
+
+describe("a cluster whose time skips", () => {
+  it("ends a Job that takes an hour, and removes it a day later", async () => {
+    const from = now();
+    await make(JOBS, { metadata: { name: "long" }, spec: { ttlSecondsAfterFinished: 86_400, template: pod(["sleep", "3600"]) } });
+    await until(
+      () => w.api.get(`${JOBS}/long`),
+      ({ code }) => code === 404,
+    );
+    expect(now() - from).toBeGreaterThan(25 * HOUR - SECOND);
+  });
+  it("does the same for those who wait in this process", async () => {
+    await w.cluster.apply({ apiVersion: "batch/v1", kind: "Job", metadata: { name: "here" }, spec: { template: pod(["sleep", "7200"]) } });
+    const { status } = await w.cluster.wait("job/here", "complete");
+    expect(Date.parse(status?.completionTime ?? "") - Date.parse(status?.startTime ?? "")).toBeGreaterThanOrEqual(2 * HOUR);
+  });
+  it("lets an autoscaler look at what is new", async () => {
+    const { spec } = pod(["sleep", "infinity"], "Always");
+    await w.cluster.apply([
+      {
+        apiVersion: "apps/v1",
+        kind: "Deployment",
+        metadata: { name: "few" },
+        spec: { selector: { matchLabels: { app: "few" } }, template: { metadata: { labels: { app: "few" } }, spec } },
+      },
+      {
+        apiVersion: "autoscaling/v2",
+        kind: "HorizontalPodAutoscaler",
+        metadata: { name: "few" },
+        spec: { minReplicas: 3, maxReplicas: 5, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "few" } },
+      },
+    ]);
+    await w.cluster.wait("deployment/few", ({ status }) => status?.availableReplicas === 3);
+    await w.cluster.client.resource({ group: "apps", version: "v1", resource: "deployments" }).delete("default", "few");
+  });
+  it("starts a container again that crashes", async () => {
+    await make(PODS, { metadata: { name: "crash" }, ...pod(["false"], "Always") });
+    await until(
+      () => read(`${PODS}/crash`),
+      ({ status }) => status.containerStatuses?.[0].restartCount >= 5,
+    );
+    await w.api.ask("DELETE", `${PODS}/crash`);
+  });
+  it("takes the pods off a node that does not answer", async () => {
+    const { metadata } = await make(PODS, { metadata: { name: "lost" }, ...pod(["sleep", "infinity"]) });
+    const { spec } = await until(
+      () => read(`${PODS}/lost`),
+      (found) => condition(found, "Ready") === "True",
+    );
+    const node = `/api/v1/nodes/${spec.nodeName}`;
+    const annotate = (value: string | null) =>
+      w.api.ask("PATCH", node, { body: { metadata: { annotations: { [STOPPED]: value } } }, type: "application/merge-patch+json" });
+    await annotate("true");
+    await until(
+      () => read(node),
+      (found) => condition(found, "Ready") === "Unknown",
+    );
+    const ending = await until(
+      () => read(`${PODS}/lost`),
+      (found) => found.metadata.deletionTimestamp !== undefined,
+    );
+    expect(ending.metadata.uid).toBe(metadata.uid);
+    await annotate(null);
+  });
+  it("comes to the next run of a CronJob, years away; credentials and Events live by the machine's time", async () => {
+    const user = w.cluster.user({ name: "jane", seconds: 3600 });
+    const request = { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest", spec: { expirationSeconds: 600 } };
+    const { status } = await make("/api/v1/namespaces/default/serviceaccounts/default/token", request);
+    const from = now();
+    await make(CRON_JOBS, {
+      metadata: { name: "leap-day" },
+      spec: { schedule: "0 0 29 2 *", jobTemplate: { spec: { template: pod(["true"]) } } },
+    });
+    const job = await until(
+      async () => (await read(JOBS)).items.find(({ metadata }: Doc) => metadata.name.startsWith("leap-day")),
+      (found) => condition(found ?? {}, "Complete") === "True",
+    );
+    expect(job.metadata.creationTimestamp).toMatch(/-02-29T00:00:0\dZ$/);
+    expect(now() - from).toBeGreaterThan(YEAR / 12);
+    const asked = (headers: Record<string, string>, more: https.RequestOptions = {}): Promise<number | undefined> =>
+      new Promise((resolve, reject) => {
+        https
+          .get(`${w.cluster.url}/api`, { ca: w.cluster.ca, agent: false, headers, ...more }, (answer) => resolve(answer.resume().statusCode))
+          .on("error", reject);
+      });
+    expect(await asked({ authorization: `Bearer ${status.token}` })).toBe(200);
+    expect(await asked({}, { cert: user.cert, key: user.key })).toBe(200);
+    const events = await read("/api/v1/namespaces/default/events");
+    expect(events.items.map(({ involvedObject, reason }: Doc) => `${involvedObject.name} ${reason}`)).toContain("lost Scheduled");
+  });
+  it("goes on where it stood, when it starts anew", async () => {
+    const state = await mkdtemp(path.join(os.tmpdir(), "skipping-"));
+    const ended: number[] = [];
+    for (const name of ["first", "second"]) {
+      const { api, cluster, stop } = await wire({ clock: "skipping", nodes: 1, state });
+      await api.ask("POST", JOBS, { body: { metadata: { name }, spec: { template: pod(["sleep", "3600"]) } } });
+      await until(
+        async () => (await api.get(`${JOBS}/${name}`)).body,
+        (job) => condition(job, "Complete") === "True",
+      );
+      ended.push(cluster.clock.now());
+      await stop();
+    }
+    await expect(wire({ state })).rejects.toThrow("its clock was moved ahead");
+    await rm(state, { recursive: true });
+    expect((ended[1] as number) - (ended[0] as number)).toBeGreaterThan(HOUR - SECOND);
+  });
+});

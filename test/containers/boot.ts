@@ -1,0 +1,110 @@
+/** Containers for tests: their files are in memory, and their time moves when it is told to. */
+import { manualClock } from "../../client/clock/clock.js";
+import type { ProcessUser } from "../../containers/files/files.js";
+import { executable, type FolderEntry, folder, merged } from "../../containers/files/layer.js";
+import { memoryVolume } from "../../containers/files/memory.js";
+import { FileTree, type TreeMount } from "../../containers/files/tree.js";
+import { FileTreeView } from "../../containers/files/view.js";
+import { type Descriptor, reading, writing } from "../../containers/kernel/descriptor.js";
+import { Kernel } from "../../containers/kernel/kernel.js";
+import { ProgramTurns } from "../../containers/kernel/turns.js";
+import { Wires, type WiresOptions } from "../../containers/kernel/wires.js";
+import type { Child, Program } from "../../containers/program.js";
+import { COMMANDS } from "../../containers/shell/commands.js";
+
+export const ROOT: ProcessUser = { uid: 0, gid: 0, groups: [] };
+
+/** What was written to it, as text. */
+export function collector(): Descriptor & { readonly text: string; readonly bytes: Buffer } {
+  const chunks: Uint8Array[] = [];
+  const sink = {
+    put(bytes: Uint8Array, done: (isRead: boolean) => void) {
+      chunks.push(Uint8Array.from(bytes));
+      done(true);
+      return () => {};
+    },
+  };
+  return Object.defineProperties(writing(sink), {
+    text: { get: () => Buffer.concat(chunks).toString() },
+    bytes: { get: () => Buffer.concat(chunks) },
+  }) as Descriptor & { readonly text: string; readonly bytes: Buffer };
+}
+
+/** Reads the text, then the end. */
+export function given(text: string | Uint8Array): Descriptor {
+  const left: Uint8Array[] = text.length > 0 ? [Buffer.from(text)] : [];
+  return reading({
+    take(done) {
+      done(left.shift());
+      return () => {};
+    },
+    untake: (bytes) => void left.unshift(bytes),
+  });
+}
+
+export interface BootOptions {
+  /** Beside /bin with all commands, /tmp and /etc. */
+  readonly layer?: FolderEntry;
+  readonly mounts?: readonly TreeMount[];
+  readonly user?: ProcessUser;
+  readonly env?: Readonly<Record<string, string>>;
+  readonly programs?: Readonly<Record<string, Program>>;
+  /** The pod's name server. */
+  readonly ask?: (message: Uint8Array) => Promise<Uint8Array | undefined>;
+  /** Where ports of services lead. */
+  readonly route?: WiresOptions["route"];
+}
+
+export interface Result {
+  readonly code: number;
+  readonly out: string;
+  readonly error: string;
+}
+
+/** A container without a program of its own, as its first process is the one that the test runs. */
+export function boot({ layer = folder({}), mounts = [], user = ROOT, env = {}, programs = {}, ask = async () => new Uint8Array(), route }: BootOptions = {}) {
+  const clock = manualClock(Date.parse("2026-01-02T03:04:05Z"));
+  const bin = folder(Object.fromEntries(Object.entries({ ...COMMANDS, ...programs }).map(([name, program]) => [name, executable(program)])));
+  const system = folder({ bin, etc: folder({}), tmp: folder({}, { mode: 0o1777 }), dev: folder({}), root: folder({}, { mode: 0o700 }) });
+  const volume = memoryVolume({ layer: merged(system, layer), size: 64 * 1024 * 1024, now: () => clock.now() });
+  const tree = new FileTree(volume, mounts);
+  const wires = new Wires(route ? { route } : {});
+  let working = 0;
+  const kernel = new Kernel({
+    hostname: "web-0",
+    network: wires.at("10.244.1.2", ask),
+    time: clock,
+    turns: new ProgramTurns(),
+    work: { begin: () => void working++, end: () => void working-- },
+  });
+  const files = new FileTreeView(tree, user);
+  const variables = new Map(Object.entries({ PATH: "/bin", HOME: "/root", ...env }));
+  const start = (args: readonly string[], stdin: Descriptor, stdout: Descriptor, stderr: Descriptor): Child =>
+    kernel.start(
+      { args },
+      {
+        env: variables,
+        files,
+        descriptors: new Map([
+          [0, stdin],
+          [1, stdout],
+          [2, stderr],
+        ]),
+      },
+    );
+  return {
+    clock,
+    files,
+    kernel,
+    wires,
+    start,
+    /** Whether any program is at work. */
+    isAtWork: () => working > 0,
+    /** Runs a command to its end; time does not pass by itself. */
+    async run(args: readonly string[], stdin: string | Uint8Array = ""): Promise<Result> {
+      const [out, error] = [collector(), collector()];
+      const code = await start(args, given(stdin), out, error).exited;
+      return { code, out: out.text, error: error.text };
+    },
+  };
+}

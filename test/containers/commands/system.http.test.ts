@@ -1,0 +1,110 @@
+import { createServer } from "node:http";
+import { describe, expect, it } from "vitest";
+import { file, folder } from "../../../containers/files/layer.js";
+import { NULL } from "../../../containers/kernel/descriptor.js";
+import { boot } from "../boot.js";
+import { RESOLV, server } from "./names.js";
+import { type Step, steps } from "./steps.js";
+
+const layer = folder({ etc: folder({ "resolv.conf": file(RESOLV) }) });
+
+/** A pod with a web server at 10.244.1.3. */
+function web() {
+  const container = boot({ layer, ask: server() });
+  const http = createServer((request, response) => {
+    const chunks: Buffer[] = [];
+    request.on("data", (chunk) => chunks.push(chunk as Buffer));
+    request.on("end", () => {
+      const { method, url, headers } = request;
+      response.sendDate = false;
+      if (url === "/old") response.writeHead(302, { Location: "/new" }).end();
+      else if (url === "/missing") response.writeHead(404).end("no such page\n");
+      else response.writeHead(200, { "X-Own": "1" }).end(`${method} ${url} ${headers.host} ${Buffer.concat(chunks)}\n`);
+    });
+  });
+  container.wires.at("10.244.1.3", server()).listen(80, (connection) => http.emit("connection", connection));
+  return container;
+}
+
+const BAR = "*".repeat(32);
+const CASES: readonly Step[] = [
+  ["wget -qO- http://web-0.nginx/x", "GET /x web-0.nginx \n"],
+  ["wget -q -O - nginx", "GET / nginx \n"],
+  [
+    "wget -O /tmp/page http://web-0.nginx/",
+    `Connecting to web-0.nginx (10.244.1.3:80)\nsaving to '/tmp/page'\n/tmp/page            100% |${BAR}|    19  0:00:00 ETA\n'/tmp/page' saved\n`,
+  ],
+  ["wget -q --spider http://web-0.nginx/missing", "wget: server returned error: HTTP/1.1 404 Not Found\n", 1],
+  ["wget -q http://other/", "wget: bad address 'other'\n", 1],
+  ["wget -q -O- 10.244.1.3:81", "wget: can't connect to remote host (10.244.1.3): Connection refused\n", 1],
+  ["curl -s http://web-0.nginx/x?a=1", "GET /x?a=1 web-0.nginx \n"],
+  ["curl -sd a=1 -d b=2 http://web-0.nginx/x", "POST /x web-0.nginx a=1&b=2\n"],
+  ["curl -sL -w %{http_code},%{num_redirects} http://nginx/old", "GET /new nginx \n200,1"],
+  ["curl -s -o /dev/null -w %{http_code}\\n nginx/old", "302\n"],
+  ["curl -sf nginx/missing", "", 22],
+  ["curl -sSf nginx/missing", "curl: (22) The requested URL returned error: 404\n", 22],
+  ["curl -sS other", "curl: (6) Could not resolve host: other\n", 6],
+  ["curl -sS 10.244.1.3:81", "curl: (7) Failed to connect to 10.244.1.3 port 81 after 0 ms: Couldn't connect to server\n", 7],
+  ["curl -sf --interface 127.0.0.1 nginx/missing", "", 22],
+  ["curl -sS --interface 10.244.1.9 nginx", "curl: (45) bind failed with errno 99: Address not available\n", 45],
+  ["curl -sI nginx", "HTTP/1.1 200 OK\r\nX-Own: 1\r\nConnection: keep-alive\r\nKeep-Alive: timeout=5\r\n\r\n"],
+  ["nc -zv 10.244.1.3 80", "10.244.1.3 (10.244.1.3:80) open\n"],
+  ["nc -zv 10.244.1.3 81", "nc: 10.244.1.3 (10.244.1.3:81): Connection refused\n", 1],
+];
+
+describe("ports of other pods", () => {
+  it.each(CASES.map(([command, output, code = 0]) => ({ command, output, code })))("$command", async ({ command, output, code }) => {
+    const { run } = web();
+    const result = await run(command.replace("\\n", "\n").split(" "));
+    expect({ output: result.out + result.error, code: result.code }).toEqual({ output, code });
+  });
+  it("curl gives up on the cluster's clock", async () => {
+    const { start, kernel, clock, wires } = boot({ layer, ask: server() });
+    wires.at("10.244.1.3", server()).listen(80, () => {});
+    const child = start(["curl", "-s", "-m", "5", "http://nginx/"], NULL, NULL, NULL);
+    await kernel.rest();
+    clock.advance(5000);
+    expect(await child.exited).toBe(28);
+  });
+  it.each([
+    ["wget -q 10.96.0.9:81", "wget: can't connect to remote host (10.96.0.9): Connection timed out\n", 131_000, 1],
+    ["wget -q -T 5 10.96.0.9:81", "wget: download timed out\n", 5000, 1],
+    ["nc -w 2 10.96.0.9 81", "nc: timed out\n", 2000, 1],
+    ["curl -sS -m 2 10.96.0.9:81", "curl: (28) Connection timed out after 2000 milliseconds\n", 2000, 28],
+    ["curl -sS 10.96.0.9:81", "curl: (28) Failed to connect to 10.96.0.9 port 81 after 131000 ms: Couldn't connect to server\n", 131_000, 28],
+  ])("%s: nobody answers at a port that the service does not have", async (command, output, ms, code) => {
+    const { run, kernel, clock } = boot({ layer, route: () => "lost" });
+    const result = run(command.split(" "));
+    await kernel.rest();
+    clock.advance(ms - 1);
+    await kernel.rest();
+    expect(kernel.processes()).toHaveLength(1);
+    clock.advance(1);
+    expect(await result).toEqual({ code, out: "", error: output });
+  });
+  it("a service leads to the first of its pods that listens", async () => {
+    const places = [1, 2, 3].map((last) => ({ address: `10.244.1.${last}`, port: 8080 }));
+    const { run, wires } = boot({ route: ({ address }) => (address === "10.96.0.9" ? { places } : undefined) });
+    wires.at("10.244.1.2", server()).listen(8080, (connection) => connection.end("two"));
+    expect(await run(["nc", "10.96.0.9", "80"])).toEqual({ code: 0, out: "two", error: "" });
+    expect(await run(["nc", "10.244.1.2", "80"])).toMatchObject({ code: 1, error: "nc: 10.244.1.2 (10.244.1.2:80): Connection refused\n" });
+  });
+  it("nc listens, and talks both ways", async () => {
+    const { start, run, kernel } = boot();
+    start(["sleep", "100"], NULL, NULL, NULL);
+    const listener = run(["nc", "-l", "-p", "8080"], "from the server");
+    await kernel.rest();
+    expect((await run(["nc", "localhost", "8080"], "from the client")).out).toBe("from the server");
+    expect((await listener).out).toBe("from the client");
+    kernel.kill();
+  });
+  it("ping reaches what is there", async () => {
+    await steps([
+      [
+        "ping -c 1 localhost",
+        "PING localhost (127.0.0.1): 56 data bytes\n64 bytes from 127.0.0.1: seq=0 ttl=64 time=0.050 ms\n\n--- localhost ping statistics ---\n1 packets transmitted, 1 packets received, 0% packet loss\nround-trip min/avg/max = 0.050/0.050/0.050 ms\n",
+      ],
+      ["ping -c 1 other", "ping: bad address 'other'\n", 1],
+    ]);
+  });
+});

@@ -1,0 +1,95 @@
+import { describe, expect, it } from "vitest";
+import { type NetworkAddress, Wires, type WiresOptions } from "../../containers/kernel/wires.js";
+import { cluster, execute } from "./containers.js";
+
+const AGNHOST = "registry.k8s.io/e2e-test-images/agnhost:2.57";
+const NETSHOOT = "docker.io/nicolaka/netshoot:latest";
+const SERVER = "10.244.1.3";
+
+describe("UDP between pods", () => {
+  it.each([
+    ["busybox", `echo hostname | nc -u -w 1 ${SERVER} 8081`, 0, "web"],
+    ["busybox", `echo echo Hello | nc -u -w 1 ${SERVER} 8081`, 0, "hello"],
+    ["busybox", `echo hostname | nc -u -w 1 ${SERVER} 8082`, 0, ""],
+    [NETSHOOT, `echo hostname | nc -u -w 1 ${SERVER} 8081`, 0, "web"],
+    [NETSHOOT, `nc -zvu ${SERVER} 8081 2>&1`, 0, `Connection to ${SERVER} 8081 port [udp/*] succeeded!\n`],
+    [NETSHOOT, `nc -zvu ${SERVER} 8082 2>&1`, 1, ""],
+    [AGNHOST, `/agnhost connect --protocol udp --timeout 3s ${SERVER}:8081`, 0, ""],
+    [AGNHOST, `/agnhost connect --protocol udp --timeout 3s ${SERVER}:8082 2>&1`, 1, "REFUSED\n"],
+    [NETSHOOT, `curl -s "${SERVER}:8080/dial?host=${SERVER}&port=8081&protocol=udp&request=serverport&tries=2"`, 0, '{"responses":["8081","8081"]}'],
+  ])("%s: %s", async (image, script, code, out) => {
+    const { start, clock } = cluster();
+    const server = start({ image: AGNHOST, args: ["netexec"], hostname: "web", address: SERVER });
+    await server.container.rest();
+    const { container } = start({ image: image === "busybox" ? "docker.io/library/busybox:1.36" : image, command: ["sleep", "100000"] });
+    const result = execute(container, ["sh", "-c", script]);
+    await container.rest();
+    clock.advance(1000);
+    expect(await result).toMatchObject({ code, out });
+  });
+
+  it("serve-hostname answers over TCP and UDP at the same port", async () => {
+    const { start, clock } = cluster();
+    await start({ image: AGNHOST, args: ["serve-hostname", "--http=false", "--tcp", "--udp"], hostname: "web", address: SERVER }).container.rest();
+    const { container } = start({ image: NETSHOOT, command: ["sleep", "100000"] });
+    for (const flag of ["-t", "-u"]) {
+      const result = execute(container, ["sh", "-c", `echo hostName | nc -v ${flag} -w 2 ${SERVER} 9376 2>/dev/null | head -c 3`]);
+      await container.rest();
+      clock.advance(2000);
+      expect(await result).toMatchObject({ out: "web" });
+    }
+  });
+
+  it("porter says over UDP what its variables say", async () => {
+    const { start } = cluster();
+    await start({ image: AGNHOST, args: ["porter"], env: { SERVE_UDP_PORT_81: "foo", SERVE_PORT_80: "bar" }, address: SERVER }).container.rest();
+    const { container } = start({ image: AGNHOST, args: ["pause"] });
+    const connect = (port: number) => execute(container, ["/agnhost", "connect", "--protocol=udp", "--timeout=3s", `${SERVER}:${port}`]);
+    expect(await connect(81)).toMatchObject({ code: 0 });
+    expect(await connect(80)).toMatchObject({ code: 1, error: "REFUSED\n" });
+  });
+
+  it("nc answers who writes first", async () => {
+    const { start, clock } = cluster();
+    const { container, out } = start({ command: ["sh", "-c", "echo welcome | nc -u -l -p 5000"] });
+    await container.rest();
+    const client = start({ command: ["sleep", "100000"], address: SERVER });
+    const result = execute(client.container, ["sh", "-c", "echo hello | nc -u -w 1 10.244.1.2 5000"]);
+    await client.container.rest();
+    clock.advance(1000);
+    expect([(await result).out, out.text]).toEqual(["welcome\n", "hello\n"]);
+  });
+});
+
+describe("UDP and services", () => {
+  const SERVICE: NetworkAddress = { address: "10.96.0.9", port: 53 };
+  const ENDS = [1, 2].map((last) => ({ address: `10.244.2.${last}`, port: 5353 }));
+  /** What each of two endpoints is sent, and what the client hears. */
+  function world(options: WiresOptions = {}) {
+    let turn = 0;
+    const route: WiresOptions["route"] = ({ address }) => (address === SERVICE.address ? { places: turn++ % 2 ? ENDS : ENDS.toReversed() } : undefined);
+    const wires = new Wires({ route, ...options });
+    const at = (address: string) => wires.at(address, async () => undefined);
+    const heard: string[] = [];
+    for (const { address, port } of ENDS) {
+      const own = at(address).bind(port, (message, from) => {
+        heard.push(`${address} ${from.address}`);
+        void own.send(message, from.address, from.port);
+      });
+    }
+    const answers: string[] = [];
+    const client = at("10.244.1.2").bind(0, (message, from) => void answers.push(`${Buffer.from(message)} ${from.address}:${from.port}`));
+    return { client, heard, answers, send: (text: string) => client.send(Buffer.from(text), SERVICE.address, SERVICE.port) };
+  }
+  it("a client stays with one endpoint, and hears the service", async () => {
+    const { send, heard, answers } = world();
+    for (const text of ["a", "b", "c"]) expect(await send(text)).toBe(true);
+    expect(new Set(heard).size).toBe(1);
+    expect(answers).toEqual(["a 10.96.0.9:53", "b 10.96.0.9:53", "c 10.96.0.9:53"]);
+  });
+  it("policies stop what is sent without a word, and never an answer", async () => {
+    const [stopped, open] = [world({ lets: () => false }), world({ lets: (from) => from === "10.244.1.2" })];
+    expect([await stopped.send("a"), stopped.heard, stopped.answers]).toEqual([true, [], []]);
+    expect([await open.send("a"), open.heard.length, open.answers.length]).toEqual([true, 1, 1]);
+  });
+});

@@ -1,0 +1,85 @@
+import { describe, expect, it } from "vitest";
+import { readConfig } from "../../../../containers/images/mongo/config.js";
+import { ReplicaSetView } from "../../../../containers/images/mongo/replicaset.js";
+
+interface Options {
+  readonly priority?: number;
+  readonly arbiterOnly?: boolean;
+}
+
+/** Members of a set that tell each other their news. */
+function members(...options: readonly Options[]) {
+  const names = options.map((_, i) => `m${i}:27017`);
+  const config = readConfig({ _id: "rs0", term: 1, members: options.map((one, i) => ({ _id: i, host: names[i], ...one })) }, "rs0", 0);
+  const views = names.map(() => new ReplicaSetView(() => {}));
+  const positions = names.map(() => 0);
+  const gone = new Set<number>();
+  views[0].adopt(config, names[0]);
+  const settle = (now: number): string => {
+    const present = views.flatMap((view, i) => (gone.has(i) ? [] : [{ view, i }]));
+    for (let round = 0; round < 6; round++) {
+      for (const { view, i } of present) view.judge(now, positions[i]);
+      for (const from of present)
+        for (const to of present) {
+          const news = from.view.tell(positions[from.i]);
+          if (from !== to && news) to.view.hear(news, names[to.i], now);
+        }
+    }
+    return views.map(({ role }, i) => (gone.has(i) ? "-" : role[0])).join("");
+  };
+  const lose = (i: number, now: number): void => {
+    gone.add(i);
+    for (const view of views) view.lose(names[i], now);
+    for (const name of names) views[i].lose(name, now);
+  };
+  return { views, positions, settle, lose, back: (i: number) => gone.delete(i) };
+}
+
+describe("mongo: what a member knows of its set", () => {
+  it("the first member becomes the primary at once, and keeps this role without timers", () => {
+    const { settle, views } = members({}, {}, {});
+    expect([settle(0), settle(1000), settle(60_000)]).toEqual(["PSS", "PSS", "PSS"]);
+    expect(views.map((view) => view.next(60_000))).toEqual([1, 2, 3].map(() => Number.POSITIVE_INFINITY));
+    expect(views[2].primary).toBe("m0:27017");
+  });
+
+  it("another member takes over after the timeout, and the old one follows it", () => {
+    const { settle, lose, back } = members({}, {}, {});
+    settle(0);
+    lose(0, 1000);
+    expect([settle(10_999), settle(11_200)]).toEqual(["-SS", "-PS"]);
+    back(0);
+    expect([settle(12_000), settle(30_000)]).toEqual(["SPS", "SPS"]);
+  });
+
+  it("a member without all changes is not chosen", () => {
+    const { settle, lose, positions } = members({}, {}, {});
+    settle(0);
+    positions.splice(0, 3, 5, 4, 5);
+    lose(0, 0);
+    expect([settle(10_200), settle(10_400), settle(12_000), settle(12_400)].at(-1)).toBe("-SP");
+  });
+
+  it("without most members there is no primary", () => {
+    const { settle, lose } = members({}, {}, {});
+    settle(0);
+    lose(1, 0);
+    lose(2, 0);
+    settle(0);
+    expect([settle(9999), settle(10_000), settle(60_000)]).toEqual(["P--", "S--", "S--"]);
+  });
+
+  it("the member with the highest priority takes over, and an arbiter never", () => {
+    const { settle, lose } = members({ priority: 0.5 }, { priority: 2 }, { arbiterOnly: true });
+    expect(settle(0)).toBe("SPA");
+    lose(1, 1000);
+    expect([settle(11_200), settle(60_000)]).toEqual(["P-A", "P-A"]);
+  });
+
+  it("a primary that steps down is not chosen again for a while", () => {
+    const { settle, views } = members({}, {}, {});
+    settle(0);
+    views[0].stepDown(1000, 60);
+    expect([settle(1000), settle(1200), settle(100_000)]).toEqual(["SSS", "SPS", "SPS"]);
+  });
+});

@@ -1,0 +1,54 @@
+import { describe, expect, it } from "vitest";
+import type { Mount } from "../../../../containers/container.js";
+import { cluster, execute } from "../../containers.js";
+
+const IMAGE = "docker.io/bitnami/redis:7.2.4-debian-12-r16";
+const [MAIN, REPLICA] = ["10.244.1.2", "10.244.1.3"];
+
+const files = (path: string, content: Readonly<Record<string, string>>): Mount => ({
+  path,
+  source: { kind: "files", files: () => Object.entries(content).map(([name, text]) => ({ path: name, content: text, mode: 0o755 })) },
+});
+
+/** Written as its chart starts the server: with a script out of a ConfigMap, and settings that are included. */
+const START = `#!/bin/bash
+[[ -f $REDIS_PASSWORD_FILE ]] && export REDIS_PASSWORD="$(< "\${REDIS_PASSWORD_FILE}")"
+cp /opt/bitnami/redis/mounted-etc/redis.conf /opt/bitnami/redis/etc/redis.conf
+ARGS=("--port" "\${REDIS_PORT}")
+[[ -n "$REDIS_MASTER_HOST" ]] && ARGS+=("--replicaof" "$REDIS_MASTER_HOST" "6379" "--masterauth" "\${REDIS_PASSWORD}")
+ARGS+=("--requirepass" "\${REDIS_PASSWORD}")
+ARGS+=("--include" "/opt/bitnami/redis/etc/redis.conf")
+exec redis-server "\${ARGS[@]}"
+`;
+
+describe("redis of Bitnami", () => {
+  it("is started by its chart", async () => {
+    const { start } = cluster();
+    const mounts = [
+      files("/opt/bitnami/scripts/start-scripts", { "start.sh": START }),
+      files("/opt/bitnami/redis/mounted-etc", { "redis.conf": "appendonly no\nmaxmemory 3mb\n" }),
+      files("/secrets", { password: "secret" }),
+    ];
+    const env = { REDIS_PORT: "6379", REDIS_PASSWORD_FILE: "/secrets/password" };
+    const command = ["/bin/bash", "-c", "/opt/bitnami/scripts/start-scripts/start.sh"];
+    const main = start({ image: IMAGE, command, env, mounts, address: MAIN });
+    await main.container.rest();
+    const replica = start({ image: IMAGE, command, env: { ...env, REDIS_MASTER_HOST: MAIN }, mounts, address: REPLICA });
+    await replica.container.rest();
+    const ask = async (line: string): Promise<string> => (await execute(replica.container, ["sh", "-c", `REDISCLI_AUTH=secret redis-cli ${line}`])).out;
+    expect(await ask("CONFIG GET maxmemory")).toBe("maxmemory\n3145728\n");
+    expect(await ask("INFO replication")).toContain("master_link_status:up");
+    for (const { container } of [main, replica]) container.kill();
+  });
+  it("does without a chart", async () => {
+    const { start } = cluster();
+    const refused = start({ image: IMAGE });
+    expect(await refused.container.exited).toBe(1);
+    expect(refused.out.text).toContain("ERROR ==> The REDIS_PASSWORD environment variable is empty or not set.");
+    const { container, out } = start({ image: IMAGE, env: { ALLOW_EMPTY_PASSWORD: "yes" } });
+    await container.rest();
+    expect(out.text).toContain("Creating AOF base file");
+    expect((await execute(container, ["ls", "/bitnami/redis/data"])).out).toBe("appendonlydir\n");
+    container.kill();
+  });
+});

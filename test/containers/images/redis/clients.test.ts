@@ -1,0 +1,138 @@
+import { PassThrough } from "node:stream";
+import { describe, expect, it } from "vitest";
+import type { RedisData } from "../../../../containers/images/redis/keyspace.js";
+import { Hash, RedisKeyspace, Scores } from "../../../../containers/images/redis/keyspace.js";
+import { encode, RedisReader, type RedisReply, wordsOf } from "../../../../containers/images/redis/protocol.js";
+import { type RdbRecord, read, write } from "../../../../containers/images/redis/rdb.js";
+import { cluster, execute, typed } from "../../containers.js";
+
+async function server() {
+  const { clock, start } = cluster();
+  const { container } = start({ image: "docker.io/library/redis:7" });
+  await container.rest();
+  return { clock, container };
+}
+
+describe("redis-cli", () => {
+  it("talks to whoever types", async () => {
+    const { container } = await server();
+    expect(await typed(container, ["redis-cli"], ["SET color 'dark blue'", "get color", 'echo "a\\nb', "select 2", "multi", "incr n", "exec", "quit"])).toBe(
+      [
+        "127.0.0.1:6379> SET color 'dark blue'\nOK",
+        '127.0.0.1:6379> get color\n"dark blue"',
+        '127.0.0.1:6379> echo "a\\nb\nInvalid argument(s)',
+        "127.0.0.1:6379> select 2\nOK",
+        "127.0.0.1:6379[2]> multi\nOK",
+        "127.0.0.1:6379[2](TX)> incr n\nQUEUED",
+        "127.0.0.1:6379[2](TX)> exec\n1) (integer) 1",
+        "127.0.0.1:6379[2]> quit\n",
+      ].join("\n"),
+    );
+  });
+  it.each([
+    ["printf 'SET a 1\\nINCR a\\nLPUSH l x y\\nLRANGE l 0 -1\\n' | redis-cli", 0, "OK\n2\n2\ny\nx\n"],
+    ["redis-cli GET nothing", 0, "\n"],
+    ["redis-cli NONSENSE", 0, "ERR unknown command 'NONSENSE', with args beginning with: \n\n"],
+    ["redis-cli -e NONSENSE", 1, "ERR unknown command 'NONSENSE', with args beginning with: \n\n"],
+    ["redis-cli -r 3 INCR n", 0, "1\n2\n3\n"],
+    ["printf 'two\\nlines' | redis-cli -x SET text; redis-cli GET text", 0, "OK\ntwo\nlines\n"],
+    ["redis-cli SET 'ü' 'é'; redis-cli GET 'ü'; redis-cli --no-raw GET 'ü'", 0, 'OK\né\n"\\xc3\\xa9"\n'],
+    ["redis-cli -n 4 SET a 1; redis-cli -n 4 --scan; redis-cli -u redis://127.0.0.1:6379/4 GET a", 0, "OK\na\n1\n"],
+    ["redis-cli -p 1 PING", 1, "Could not connect to Redis at 127.0.0.1:1: Connection refused\n"],
+    ["redis-cli --wrong", 1, "Unrecognized option or bad number of args for: '--wrong'\n"],
+  ])("%s", async (line, code, text) => {
+    const { container } = await server();
+    const result = await execute(container, ["sh", "-c", line]);
+    expect([result.code, result.out + result.error]).toEqual([code, text]);
+    container.kill();
+  });
+  it("waits for a value as long as it was told", async () => {
+    const { clock, container } = await server();
+    const waits = execute(container, ["redis-cli", "BLPOP", "jobs", "0"]);
+    const late = execute(container, ["redis-cli", "--no-raw", "BLPOP", "others", "5"]);
+    await container.rest();
+    await execute(container, ["redis-cli", "RPUSH", "jobs", "one", "two"]);
+    expect((await waits).out).toBe("jobs\none\n");
+    clock.advance(5000);
+    expect((await late).out).toBe("(nil)\n");
+    expect((await execute(container, ["redis-cli", "LRANGE", "jobs", "0", "-1"])).out).toBe("two\n");
+    container.kill();
+  });
+  it("hears what is published", async () => {
+    const { container } = await server();
+    const stdout = new PassThrough();
+    const listener = container.exec(["redis-cli", "SUBSCRIBE", "news"], { stdout });
+    await container.rest();
+    expect((await execute(container, ["redis-cli", "PUBLISH", "news", "hello"])).out).toBe("1\n");
+    await container.rest();
+    expect(String(stdout.read())).toBe("subscribe\nnews\n1\nmessage\nnews\nhello\n");
+    listener.kill();
+    container.kill();
+  });
+});
+
+describe("redis: what it is made of", () => {
+  it("reads its protocol in pieces of any size", () => {
+    const values: RedisReply[] = ["", "a\r\nb", 12, null, [], ["x", ["y", 1, []], null]];
+    const text = Buffer.from(values.map(encode).join(""), "latin1");
+    for (const size of [1, 2, 3, 7, text.length]) {
+      const reader = new RedisReader();
+      const found: RedisReply[] = [];
+      for (let at = 0; at < text.length; at += size) found.push(...reader.push(text.subarray(at, at + size)));
+      expect(found).toEqual(values);
+    }
+  });
+  it.each([
+    ["$999999999\r\n", "invalid bulk length"],
+    ["*9999999\r\n", "invalid multibulk length"],
+    ["*-5\r\n", "invalid multibulk length"],
+    ["x".repeat(70_000), "too big inline request"],
+    ["SET a 'b\r\n", "unbalanced quotes in request"],
+  ])("refuses %j", (text, why) => {
+    expect(() => new RedisReader().push(Buffer.from(text))).toThrow(`ERR Protocol error: ${why}`);
+  });
+  it("reads words quickly, whatever is typed", () => {
+    // in quadratic time, this would exceed the timeout
+    const size = 1_000_000;
+    const texts = ['"'.repeat(size), "'a".repeat(size), " ".repeat(size), `"${"\\".repeat(size + 1)}`, 'a"'.repeat(size)];
+    expect(texts.map((text) => wordsOf(text)?.length)).toEqual([undefined, undefined, 0, undefined, 1]);
+  });
+  it("writes what it can read again", () => {
+    const data: readonly RedisData[] = [
+      "x".repeat(20_000),
+      ["a", ""],
+      new Set(["m"]),
+      new Hash([["f", "v"]]),
+      new Scores([
+        ["m", -1.5],
+        ["n", Number.POSITIVE_INFINITY],
+      ]),
+    ];
+    const items = new Map(data.map((one, i) => [`key ${i}`, { data: one, ...(i === 1 ? { until: 1e12 } : {}) }]));
+    const found: RdbRecord[] = [];
+    const { facts } = read(write([new Map(), items], new Map([["redis-ver", "7.4.7"]])), (one) => found.push(one));
+    expect(facts.get("redis-ver")).toBe("7.4.7");
+    expect(found).toEqual(data.map((one, i) => ({ db: 1, key: `key ${i}`, data: one, ...(i === 1 ? { until: 1e12 } : {}) })));
+  });
+  it("always knows how much it holds", async () => {
+    const { container } = await server();
+    const fill = "SET a 123; APPEND a 4; SETRANGE a 9 x; INCR n; RPUSH l a b cc d; LSET l 0 long; LREM l 0 cc; LTRIM l 1 -1; LMOVE l o LEFT LEFT";
+    const more =
+      "HSET h a 1 b 2; HSET h a 100; HINCRBY h b 7; HDEL h a; SADD s a b b; SMOVE s t a; SPOP s; ZADD z 1 a 2 b; ZINCRBY z 1 a; ZREM z b; RENAME a q";
+    const size = async (): Promise<number> => Number(/used_memory_dataset:(\d+)/.exec((await execute(container, ["redis-cli", "INFO", "memory"])).out)?.[1]);
+    for (const line of `${fill}; ${more}`.split("; ")) await execute(container, ["redis-cli", ...line.split(" ")]);
+    expect(await size()).toBeGreaterThan(100);
+    await execute(container, ["redis-cli", "DEL", "a", "n", "l", "o", "h", "s", "t", "z", "q"]);
+    expect(await size()).toBe(0);
+    container.kill();
+  });
+  it("forgets keys when their time is over", () => {
+    let now = 0;
+    const db = new RedisKeyspace(() => now);
+    db.put("a", "1", 10);
+    db.put("b", "1");
+    expect([db.entries().size, db.withExpiry]).toEqual([2, 1]);
+    now = 10;
+    expect([[...db.entries().keys()], db.withExpiry, db.find("a")]).toEqual([["b"], 0, undefined]);
+  });
+});

@@ -1,0 +1,144 @@
+import { describe, expect, it } from "vitest";
+import { readNodesFile, writeNodesFile } from "../../../../containers/images/redis/cluster/nodes-file.js";
+import { slotOf } from "../../../../containers/images/redis/cluster/slots.js";
+import { ClusterView } from "../../../../containers/images/redis/cluster/view.js";
+import { shareSlots } from "../../../../containers/images/redis/manager/create.js";
+
+const TIMEOUT = 1000;
+
+/** Nodes that know each other: `slots` has the first and the last slot of each master; others follow the master that is named. */
+function nodes(members: Readonly<Record<string, readonly [number, number] | string>>, rules: { readonly needsAllSlots?: boolean } = {}) {
+  const views = new Map<string, ClusterView>();
+  const logs: string[] = [];
+  for (const [i, [id, role]] of Object.entries(members).entries()) {
+    const main = typeof role === "string" ? { main: role } : {};
+    const facts = { id, host: `10.0.0.${i}`, port: 6379, busPort: 16_379, hostname: "", epoch: main.main ? 0 : i + 1, ...main };
+    const log = (text: string): void => void logs.push(`${id}: ${text}`);
+    const view = new ClusterView(facts, { timeout: TIMEOUT, needsAllSlots: true, mayReplaceMain: true, delay: () => 0, log, ...rules });
+    if (typeof role !== "string") for (let slot = role[0]; slot <= role[1]; slot++) view.slots.give(slot, id);
+    views.set(id, view);
+  }
+  const gone = new Set<string>();
+  const present = (): [string, ClusterView][] => [...views].filter(([id]) => !gone.has(id));
+  /** All present nodes tell each other what they know, until there is no more news. */
+  const settle = (now: number): void => {
+    for (let round = 0; round < 5; round++) {
+      for (const [, view] of present()) view.judge(now);
+      for (const [from, view] of present()) for (const [to, other] of present()) if (from !== to) other.hear({ ...view.tell(), offset: 0, to }, now);
+    }
+  };
+  const lose = (id: string, now: number): void => {
+    gone.add(id);
+    for (const [, view] of present()) view.lose(id, now);
+  };
+  settle(0);
+  return { views, logs, settle, lose, view: (id: string): ClusterView => views.get(id) as ClusterView, back: (id: string) => gone.delete(id) };
+}
+
+const THREE = { a: [0, 5000], b: [5001, 10_000], c: [10_001, 16_383] } as const;
+
+describe("redis: what a node knows of its cluster", () => {
+  it("slots of keys", () => {
+    const slots = ["foo", "hello", "123456789", "{user1000}.following", "foo{}{bar}", "foo{{bar}}zap", ""].map(slotOf);
+    expect(slots).toEqual([12_182, 866, 12_739, slotOf("user1000"), 8363, slotOf("{bar"), 0]);
+    expect(shareSlots(5).map(([from, to]) => to - from + 1)).toEqual([3277, 3277, 3276, 3277, 3277]);
+  });
+
+  it("the cluster works when each slot has a master", () => {
+    expect(nodes(THREE).view("b").state).toBe("ok");
+    expect(nodes({ ...THREE, c: [10_001, 16_382] }).view("b").state).toBe("fail");
+    expect(nodes({ ...THREE, c: [10_001, 16_382] }, { needsAllSlots: false }).view("b").state).toBe("ok");
+  });
+
+  it("a node fails when most masters miss it for the timeout, and no longer when it is back", () => {
+    const { settle, lose, view, back } = nodes(THREE);
+    lose("c", 100);
+    expect(view("a").next()).toBe(100 + TIMEOUT);
+    settle(99 + TIMEOUT);
+    expect([view("a").state, view("a").nodes.get("c")?.health]).toEqual(["ok", ""]);
+    settle(100 + TIMEOUT);
+    expect([view("a").state, view("a").nodes.get("c")?.health]).toEqual(["fail", "fail"]);
+    back("c");
+    settle(5000);
+    expect([view("a").state, view("a").nodes.get("c")?.health]).toEqual(["ok", ""]);
+    expect(view("a").next()).toBe(Number.POSITIVE_INFINITY);
+  });
+
+  it("without most masters, the rest fails, and no replica takes over", () => {
+    const { settle, lose, view } = nodes({ ...THREE, d: "a" });
+    lose("a", 0);
+    lose("b", 0);
+    for (const now of [1000, 2000, 3000, 60_000]) settle(now);
+    expect(view("c").state).toBe("fail");
+    expect(view("c").nodes.get("a")?.health).toBe("fail?");
+    expect(view("d").me.main).toBe("a");
+  });
+
+  it("one of two replicas takes over, and the others follow it", () => {
+    const { settle, lose, view, back, logs } = nodes({ ...THREE, d: "a", e: "a" });
+    lose("a", 0);
+    for (const now of [1000, 1500, 2000]) settle(now);
+    const winners = logs.filter((line) => line.endsWith("Failover election won: I'm the new master."));
+    expect(winners).toHaveLength(1);
+    const [winner, other] = winners[0].startsWith("d") ? ["d", "e"] : ["e", "d"];
+    expect(view("b").slots.of(winner)).toEqual([[0, 5000]]);
+    expect(view(other).me.main).toBe(winner);
+    expect(view("b").state).toBe("ok");
+    back("a");
+    settle(3000);
+    expect(view("a").me.main).toBe(winner);
+    expect(view("a").slots.of("a")).toEqual([]);
+  });
+
+  it("two masters with one epoch get different ones", () => {
+    const { view } = nodes(THREE);
+    view("a").change("a", { epoch: 3 });
+    view("a").hear({ ...view("c").tell(), offset: 0, to: "a" }, 0);
+    expect(view("a").me.epoch).toBe(4);
+  });
+
+  it("messages for other nodes, and from forgotten ones, are not accepted", () => {
+    const { view } = nodes(THREE);
+    const message = { ...view("b").tell(), offset: 0 };
+    expect([view("a").accepts({ ...message, to: "a" }, 0), view("a").accepts({ ...message, to: "x" }, 0), view("b").accepts(message, 0)]).toEqual([
+      true,
+      false,
+      false,
+    ]);
+    view("a").forget("b", 0);
+    expect([59_999, 60_000].map((now) => view("a").accepts({ ...message, to: "a" }, now))).toEqual([false, true]);
+    expect(view("a").accepts(message, 0)).toBe(true);
+    expect(view("a").ownerOf(5001)).toBeUndefined();
+  });
+
+  it("the file has all of it", () => {
+    const id = (letter: string): string => letter.repeat(40);
+    const { view } = nodes({ [id("a")]: [0, 5000], [id("b")]: [5001, 16_383], [id("c")]: id("a") });
+    const text = writeNodesFile(view(id("c")), 0);
+    expect(text).toContain(`${id("c")} 10.0.0.2:6379@16379 myself,slave ${id("a")} 0 0 1 connected\n`);
+    expect(text).toMatch(/\nvars currentEpoch \d+ lastVoteEpoch 0\n$/);
+    const found = readNodesFile(text);
+    expect(found?.nodes.map(({ slots, isMe, main }) => [slots, isMe, main])).toEqual([
+      [[], true, id("a")],
+      [[[0, 5000]], false, undefined],
+      [[[5001, 16_383]], false, undefined],
+    ]);
+    // as Redis 7.2 writes it
+    const real = `${id("d")} 10.1.2.3:6379@16379,,tls-port=0,shard-id=${id("e")} myself,master - 0 0 1 connected 0 7-9 [3->-${id("a")}]\nvars currentEpoch 6 lastVoteEpoch 2\n`;
+    expect(readNodesFile(real)).toMatchObject({
+      epoch: 6,
+      lastVote: 2,
+      nodes: [
+        {
+          host: "10.1.2.3",
+          hostname: "",
+          slots: [
+            [0, 0],
+            [7, 9],
+          ],
+        },
+      ],
+    });
+    expect(["nonsense\n", "", `${id("a")} 1:2@3 master - 0 0 0 connected\n`].map(readNodesFile)).toEqual([undefined, undefined, undefined]);
+  });
+});

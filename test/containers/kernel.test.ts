@@ -1,0 +1,97 @@
+import { describe, expect, it } from "vitest";
+import { executable, folder } from "../../containers/files/layer.js";
+import { NULL } from "../../containers/kernel/descriptor.js";
+import { pipe } from "../../containers/kernel/pipe.js";
+import type { Program } from "../../containers/program.js";
+import { boot, collector } from "./boot.js";
+
+const sleeper: Program = async (process) => {
+  await process.sleep(5000);
+  return 0;
+};
+const yes: Program = async (process) => {
+  for (;;) await process.stdout.write("y\n");
+};
+const busy: Program = async (process) => {
+  for (;;) await process.turn();
+};
+
+describe("processes", () => {
+  it("ends with its exit code, and says why it failed", async () => {
+    const broken: Program = (process) => process.files.read("/nowhere").length;
+    const { run } = boot({ programs: { seven: () => 7, broken } });
+    expect(await run(["seven"])).toEqual({ code: 7, out: "", error: "" });
+    expect(await run(["broken"])).toEqual({ code: 1, out: "", error: "broken: No such file or directory\n" });
+  });
+  it("waits on the cluster's clock, and is at rest meanwhile", async () => {
+    const { start, clock, kernel, isAtWork } = boot({ programs: { sleeper } });
+    const child = start(["sleeper"], NULL, NULL, NULL);
+    expect(isAtWork()).toBe(true);
+    await kernel.rest();
+    expect(isAtWork()).toBe(false);
+    clock.advance(5000);
+    expect(await child.exited).toBe(0);
+  });
+  it("a pipe's writer waits for its reader, and ends when nobody reads", async () => {
+    const { start, kernel } = boot({ programs: { first: async (process) => (await process.stdin.read())?.[0] ?? 1, yes, idle: sleeper } });
+    start(["idle"], NULL, NULL, NULL);
+    const { reader, writer } = pipe();
+    const [writes, reads] = [start(["yes"], NULL, writer, NULL), start(["first"], reader, NULL, NULL)];
+    expect(await Promise.all([writes.exited, reads.exited])).toEqual([141, "y".charCodeAt(0)]);
+    expect(kernel.processes().map((p) => p.args)).toEqual([["idle"]]);
+  });
+  it("a program that only computes holds up nobody, and can be ended", async () => {
+    const { start, kernel } = boot({ programs: { idle: sleeper, busy } });
+    start(["idle"], NULL, NULL, NULL);
+    const child = start(["busy"], NULL, NULL, NULL);
+    await new Promise(setImmediate);
+    child.signal("TERM");
+    expect(await child.exited).toBe(143);
+    kernel.kill();
+  });
+  it("the first process hears only what it asks for; the others end with it", async () => {
+    const { start, kernel } = boot({
+      programs: {
+        idle: sleeper,
+        server: async (process) => {
+          const code = await process.until(new Promise<number>((resolve) => process.on("TERM", () => resolve(3))));
+          return code;
+        },
+      },
+    });
+    const [first, other] = [start(["server"], NULL, NULL, NULL), start(["idle"], NULL, NULL, NULL)];
+    await kernel.rest();
+    first.signal("INT");
+    expect(kernel.processes()).toHaveLength(2);
+    first.signal("TERM");
+    expect(await Promise.all([first.exited, other.exited])).toEqual([3, 137]);
+  });
+  it("finds programs in PATH, runs scripts with their interpreters, and says what is no program", async () => {
+    const layer = folder({
+      "run.sh": { kind: "file", mode: 0o755, uid: 0, gid: 0, content: "#!/bin/cat -n\nhello\n" },
+      data: { kind: "file", mode: 0o755, uid: 0, gid: 0, content: "data" },
+      plain: { kind: "file", mode: 0o644, uid: 0, gid: 0, content: "data" },
+      opt: folder({ own: executable(() => 4) }),
+    });
+    const { run, start } = boot({ layer });
+    expect((await run(["/run.sh"])).out).toBe("     1\t#!/bin/cat -n\n     2\thello\n");
+    expect((await run(["/opt/own"])).code).toBe(4);
+    const fails = (name: string) => () => start([name], NULL, collector(), NULL);
+    expect(fails("own")).toThrow("No such file or directory");
+    expect(fails("/plain")).toThrow("Permission denied");
+    expect(fails("/data")).toThrow("Exec format error");
+  });
+});
+
+describe("the network of pods", () => {
+  it("connects programs by address and port", async () => {
+    const { kernel, wires } = boot();
+    const stop = kernel.network.listen(80, (peer) => peer.on("data", (bytes) => peer.end(`you said ${bytes}`)));
+    const peer = await wires.at("10.244.1.3", async () => new Uint8Array()).connect("10.244.1.2", 80);
+    peer.write("hello");
+    const chunks = await peer.toArray();
+    expect(Buffer.concat(chunks).toString()).toBe("you said hello");
+    stop();
+    await expect(kernel.network.connect("localhost", 80)).rejects.toThrow("Connection refused");
+  });
+});

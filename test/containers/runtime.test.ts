@@ -1,0 +1,239 @@
+import { PassThrough, Writable } from "node:stream";
+import { describe, expect, it } from "vitest";
+import type { ProgramActivity } from "../../containers/container.js";
+import { cluster, execute, START } from "./containers.js";
+
+describe("containers", () => {
+  it("a program gets files, volumes and a user", async () => {
+    const { container, out } = cluster().start({
+      command: ["cat", "/etc/config/a/key", "/etc/hostname"],
+      mounts: [
+        { path: "/etc/config", source: { kind: "files", files: () => [{ path: "a/key", content: "value\n", mode: 0o644 }] } },
+        { path: "/etc/hostname", source: { kind: "file", content: () => "web-0\n" } },
+      ],
+      uid: 1000,
+    });
+    expect(await container.exited).toBe(0);
+    expect(out.text).toBe("value\nweb-0\n");
+  });
+  it("has settings of the kernel, which only a privileged container may change", async () => {
+    const map = "vm.max_map_count";
+    const { start } = cluster();
+    const sysctls = new Map([["kernel.shm_rmid_forced", "1"]]);
+    const [plain, privileged] = [{}, { isPrivileged: true }].map((more) => start({ command: ["sleep", "9"], sysctls, ...more }).container);
+    const sysctl = async (container: typeof plain, ...words: string[]) => {
+      const { out, error, code } = await execute(container, ["sysctl", ...words]);
+      return [out + error, code];
+    };
+    expect(await sysctl(plain, "kernel.shm_rmid_forced", "no.such")).toEqual(["kernel.shm_rmid_forced = 1\nsysctl: error: 'no.such' is an unknown key\n", 1]);
+    expect(await sysctl(plain, "-n", "kernel/hostname")).toEqual(["web-0\n", 0]);
+    expect(await sysctl(plain, "-w", `${map}=7`)).toEqual([`sysctl: error setting key '${map}': Read-only file system\n`, 1]);
+    expect(await sysctl(privileged, "-w", `${map}=7`)).toEqual([`${map} = 7\n`, 0]);
+    expect((await execute(privileged, ["cat", "/proc/sys/vm/max_map_count"])).out).toBe("7\n");
+    expect((await sysctl(plain, "-a"))[0]).toContain(`\n${map} = 1048576\n`);
+  });
+  it.each([
+    [{}, "Effective uid: 0\n"],
+    [{ isBound: true }, "Effective uid: 1000\n"],
+  ])("a program can run as the owner of its file, unless that is forbidden: %j", async (more, text) => {
+    const { container, out } = cluster().start({ image: "registry.k8s.io/e2e-test-images/nonewprivs:1.4", uid: 1000, ...more });
+    expect(await container.exited).toBe(0);
+    expect(out.text).toBe(text);
+  });
+  it("containers can share their processes, and signals reach them", async () => {
+    const { start } = cluster();
+    const share = (isPod: boolean) => ({ command: ["sleep", "9"], processes: { name: `${isPod}`, isPod } });
+    const [one, other, debugged] = [share(true), share(true), share(false)].map((config) => start(config).container);
+    const debugger_ = start({ ...share(false), command: ["sleep", "8"] }).container;
+    const ps = async (container: typeof one) =>
+      (await execute(container, ["ps"])).out.split("\n").flatMap((line) => /^ *(\d+) \w+ +\S+ (?!ps)(.*)$/.exec(line)?.slice(1).join(" ") ?? []);
+    expect(await ps(one)).toEqual(["1 /pause", "2 sleep 9", "3 sleep 9"]);
+    expect(await ps(debugger_)).toEqual(["1 sleep 9", "2 sleep 8"]);
+    expect(await ps(debugged)).toEqual(["1 sleep 9", "2 sleep 8"]);
+    await execute(debugged, ["sh", "-c", "echo here > /tmp/x"]);
+    expect((await execute(debugger_, ["sh", "-c", "cd /proc/1/root && cat tmp/x; cd /proc/2/root && ls tmp"])).out).toBe("here\n");
+    await execute(one, ["kill", "3"]);
+    expect(await other.exited).toBe(143);
+    expect(await ps(one)).toEqual(["1 /pause", "2 sleep 9"]);
+    debugger_.kill();
+    expect(await ps(debugged)).toEqual(["1 sleep 9"]);
+  });
+  it("can ask what it may use, and hears of changes", async () => {
+    let limits = {};
+    const { container } = cluster().start({ command: ["sleep", "9"], limits: () => limits });
+    const ask = async (): Promise<string> => {
+      const files = ["cpu.max", "cpu.weight", "memory.max"].map((name) => `/sys/fs/cgroup/${name}`);
+      return (await execute(container, ["cat", ...files, "/proc/1/oom_score_adj"])).out;
+    };
+    expect(await ask()).toBe("max 100000\n1\nmax\n0\n");
+    limits = { cpuShares: 1024, cpuQuota: 50_000, memory: 1e6, oomScoreAdj: 900 };
+    expect(await ask()).toBe("50000 100000\n100\n1000000\n900\n");
+    expect((await execute(container, ["mount", "-t", "cgroup2"])).out).toMatch(/^cgroup on \/sys\/fs\/cgroup type cgroup2 /);
+  });
+  it("the files of another image can be mounted, and only read", async () => {
+    const image = "registry.k8s.io/e2e-test-images/kitten:1.9";
+    const { container, out, error } = cluster().start({
+      command: ["sh", "-c", "cat /v/data.json /other/os-release | grep -e image -e ^NAME; echo > /v/x"],
+      mounts: [
+        { path: "/v", source: { kind: "image", image } },
+        { path: "/other", source: { kind: "image", image }, subPath: "etc" },
+      ],
+    });
+    expect(await container.exited).toBe(1);
+    expect([out.text, error.text]).toEqual(['  "image": "kitten.jpg"\nNAME="Alpine Linux"\n', "sh: can't create /v/x: Read-only file system\n"]);
+  });
+  it("says what cannot be started", () => {
+    const { start } = cluster();
+    expect(() => start({ command: ["no-such-program"] })).toThrow("No such file or directory");
+    expect(() => start({ command: ["/etc/passwd"] })).toThrow("Permission denied");
+  });
+  it.each<[string, string[], boolean, string?]>([
+    ["nginx:1.27", ["ngnix"], true],
+    ["nginx:alpine", ["envsubst"], false],
+    ["alpine:3.22", ["/nope"], true],
+    ["alpine:3.22", ["python3", "-V"], true],
+    ["debian:12", ["/usr/bin/dpkg", "-l"], false],
+    ["redis:8", ["redis-sentinel", "/etc/sentinel.conf"], false],
+    // an init container can have put it there
+    ["alpine:3.22", ["/tools/own"], false, "/tools"],
+    ["alpine:3.22", ["own"], false, "/usr/local/bin"],
+    ["alpine:3.22", ["own"], true, "/tools"],
+  ])("%s lacks %j: %s", async (image, command, isMissing, mount) => {
+    const mounts = mount ? [{ path: mount, source: { kind: "files" as const, files: () => [] } }] : [];
+    const start = () => cluster().start({ image: `docker.io/library/${image}`, command, mounts });
+    if (isMissing) return expect(start).toThrow("No such file or directory");
+    const { container, out } = start();
+    await container.rest();
+    expect(out.text).toBe(`mockube simulates this container: ${command.join(" ")}\n`);
+  });
+  it("what nobody has described says so, and runs until it is stopped", async () => {
+    const { container, out } = cluster().start({ image: "example.com/shop:2", args: ["--port", "80"] });
+    await container.rest();
+    expect(out.text).toBe("mockube simulates this container: shop --port 80\n");
+    expect([container.minds("TERM"), container.minds("INT")]).toEqual([true, false]);
+    container.signal("TERM");
+    expect(await container.exited).toBe(0);
+  });
+  it("what nobody has described is a shell for whoever brings a terminal", async () => {
+    const { container, out } = cluster().start({ image: "example.com/tools:1", stdin: true, tty: true });
+    const stdin = new PassThrough();
+    container.attach({ stdin });
+    await container.rest();
+    stdin.write("exit 3\r");
+    expect(await container.exited).toBe(3);
+    expect(out.text).toMatch(/^mockube simulates this container: tools\r\n.*exit 3/s);
+  });
+  it("a script with a command that nobody has is not run, and says so", async () => {
+    const { container, out } = cluster().start({ image: "docker.io/library/debian:12", command: ["sh", "-c", "echo one; ruby app.rb"] });
+    await container.rest();
+    expect(out.text).toBe("mockube simulates this container: sh -c echo one; ruby app.rb\n");
+    expect(await execute(container, ["ls", "-d", "/proc/1"])).toMatchObject({ code: 0 });
+  });
+  it("runs commands in it, and lets others read along and type", async () => {
+    const { container, out } = cluster().start({ command: ["cat"], stdin: true, stdinOnce: true });
+    expect(await execute(container, ["cat", "/etc/group", "/nowhere"])).toMatchObject({
+      code: 1,
+      error: "cat: can't open '/nowhere': No such file or directory\n",
+    });
+    const [stdin, seen] = [new PassThrough(), new PassThrough()];
+    const attached = container.attach({ stdin, stdout: seen });
+    stdin.end("typed");
+    expect(await attached.exited).toBe(0);
+    expect([out.text, String(seen.read())]).toEqual(["typed", "typed"]);
+    expect(() => container.exec(["cat"], {})).toThrow("No such process");
+  });
+  it("who is attached and does not read is waited for, and then cut off", async () => {
+    const { start, clock } = cluster();
+    const { container, out } = start({ command: ["cat", "/dev/stdin"], stdin: true, stdinOnce: true });
+    const stuck = new Writable({ highWaterMark: 1, write: () => {} });
+    const stdin = new PassThrough();
+    container.attach({ stdout: stuck });
+    container.attach({ stdin });
+    stdin.write("one");
+    await new Promise(setImmediate);
+    await container.rest();
+    expect(out.text).toBe("one");
+    stdin.end("two");
+    clock.advance(10_000);
+    expect(await container.exited).toBe(0);
+    expect([out.text, stuck.destroyed]).toEqual(["onetwo", true]);
+  });
+  it("one that is looked at late began in the past", async () => {
+    const { start } = cluster();
+    const { container, error } = start({ image: "docker.io/library/nginx:1.27", startedAt: START - 3_600_000 });
+    await container.rest();
+    expect(error.text).toContain('2026/01/02 02:04:05 [notice] 1#1: using the "epoll" event method\n');
+    container.signal("TERM");
+    await container.exited;
+    expect(error.text).toContain("2026/01/02 03:04:05 [notice] 1#1: signal 3 (SIGQUIT) received, shutting down\n");
+  });
+});
+
+describe("scripts in volumes", () => {
+  const script = (text: string) => [{ path: "/scripts", source: { kind: "files", files: () => [{ path: "start.sh", content: text, mode: 0o755 }] } }] as const;
+  it.each<[ProgramActivity, string, string[]]>([
+    ["acts", "#!/bin/sh\nexec redis-server --port 7000\n", ["/scripts/start.sh"]],
+    ["acts", "#!/bin/bash\nexec redis-server\n", ["sh", "-c", "/scripts/start.sh 1"]],
+    ["none", "#!/bin/sh\nexec no-such-server\n", ["/scripts/start.sh"]],
+    ["none", "#!/bin/sh\nexec redis-server\n", ["/scripts/other.sh"]],
+    ["none", "#!/bin/sh\n/scripts/start.sh\n", ["/scripts/start.sh"]],
+  ])("%s: %j %j", async (nature, text, command) => {
+    const { containers, start } = cluster();
+    const image = "docker.io/library/redis:7";
+    const mounts = script(text);
+    expect(containers.classifyCommand(image, command, undefined, { mounts: () => mounts })).toBe(nature);
+    const { container, out } = start({ image, command, mounts });
+    await container.rest();
+    expect(out.text).toContain(nature === "acts" ? "Ready to accept connections tcp\n" : "mockube simulates this container: ");
+    container.kill();
+  });
+});
+
+describe("what runs before anybody looks", () => {
+  const { containers } = cluster();
+  it.each<[ProgramActivity, string, string[]?, string[]?]>([
+    ["waits", "docker.io/library/nginx:1.27"],
+    ["waits", "registry.k8s.io/pause:3.10"],
+    ["waits", "docker.io/library/redis:7", ["docker-entrypoint.sh", "redis-server"]],
+    ["none", "docker.io/library/nginx:1.27", ["service", "nginx", "status"]],
+    ["waits", "docker.io/library/busybox:1.36", ["sleep", "3600"]],
+    ["waits", "docker.io/library/busybox:1.36", ["sh", "-c", "echo hello && sleep 3600"]],
+    ["waits", "docker.io/library/alpine:3.20", ["/bin/sh"], ["-c", "while true; do sleep 30; done"]],
+    ["waits", "example.com/shop:2", ["tail", "-f", "/dev/null"]],
+    ["acts", "docker.io/library/busybox:1.36", ["sleep", "5"]],
+    ["acts", "docker.io/library/busybox:1.36", ["sh", "-c", "echo hello > /data/x; sleep 3600"]],
+    ["acts", "docker.io/library/busybox:1.36", ["sh", "-c", "while true; do echo hello; sleep 5; done"]],
+    ["acts", "docker.io/library/busybox:1.36", ["no-such-program"]],
+    ["acts", "docker.io/library/python:3.13", ["python", "--version"]],
+    ["none", "docker.io/library/python:3.13", ["python", "app.py"]],
+    ["acts", "docker.io/library/debian:12", ["sh", "-c", "apt-get update && apt-get install -y curl"]],
+    ["none", "docker.io/library/debian:12", ["sh", "-c", "apt-get install -y ruby && exec ruby app.rb"]],
+    ["none", "docker.io/library/debian:12", ["sh", "-c", "echo $(ruby app.rb)"]],
+    ["acts", "docker.io/library/debian:12", ["bash", "-c", "items=(foo bar)\necho $items > /input/data.txt"]],
+    ["acts", "docker.io/library/bash:5", ["bash", "-c", 'declare -A id; id[a]=1; shopt -s nullglob; mapfile -t p < /x; echo "$id"']],
+    ["acts", "docker.io/library/debian:12", ["sh", "-c", "cat > /x <<END\nkey value\nEND\nwork() { sleep 5; }\nwork"]],
+    ["acts", "docker.io/library/debian:12", ["sh", "-c", "if true; then"]],
+    ["waits", "docker.io/library/debian:12", ["sh", "-c", "echo hello >&2; exec sleep infinity"]],
+    ["waits", "docker.io/library/debian:12", ["sh", "-c", "trap : TERM; sleep infinity 2> /dev/null"]],
+    ["waits", "docker.io/library/busybox:1.37", ["sh", "-c", "trap 'exit 0' TERM; while :; do sleep 1; done"]],
+    ["acts", "docker.io/library/busybox:1.37", ["sh", "-c", "trap 'echo bye; exit 0' TERM; while :; do sleep 1; done"]],
+    ["acts", "docker.io/library/nginx:1.27", ["sh", "-c", "echo ls > /v/own.sh; chmod +x /v/own.sh; /v/own.sh"]],
+    ["none", "docker.io/library/nginx:1.27", ["sh", "-c", "chmod +x /v/own.sh; /v/own.sh"]],
+    ["none", "example.com/shop:2"],
+    ["none", "example.com/shop:2", ["/app/server"]],
+    ["none", "example.com/shop:2", undefined, ["install", "now"]],
+    // only a program that we know says its version
+    ["none", "example.com/shop:2", undefined, ["check", "-v"]],
+    ["acts", "example.com/shop:2", undefined, ["sh", "-c", "echo hello"]],
+    ["acts", "registry.k8s.io/e2e-test-images/agnhost:2.53", ["/agnhost-2", "entrypoint-tester"]],
+    // what an image certainly lacks must fail
+    ["acts", "docker.io/library/nginx:1.27", ["ngnix"]],
+    ["acts", "docker.io/library/alpine:3.22", ["/nope"]],
+    ["none", "docker.io/library/alpine:3.22", ["./nope"]],
+    ["none", "docker.io/library/nginx:1.27", ["openssl", "version"]],
+    ["none", "docker.io/library/python:3.13", ["gunicorn"]],
+    ["waits", "curlimages/curl", undefined, ["sleep", "infinity"]],
+  ])("%s: %s %j %j", (nature, image, command, args) => {
+    expect(containers.classifyCommand(image, command, args, { places: [] })).toBe(nature);
+  });
+});

@@ -1,0 +1,44 @@
+import { describe, expect, it } from "vitest";
+import { LineEditor } from "../../../containers/shell/terminal/line.js";
+import { random } from "../random.js";
+import { Screen } from "../screen.js";
+
+const TEXTS = ["a", "bc", "한", "글자", "a\nb", "\t", "long text ", "\n", "x".repeat(40)];
+
+describe("a line that is typed", () => {
+  it.each([
+    ["wide", 80, "ab"],
+    ["without a size", 0, "ab"],
+    ["without a size, as kubectl attach says it", 1, "ab"],
+    ["that is full", 5, "\r/ # a\n\x1b[Jb"],
+  ])("in a terminal %s", (_, columns, sent) => {
+    const line = new LineEditor("/ # ", () => columns);
+    expect(line.insert("a") + line.insert("b")).toBe(sent);
+    expect(line.text).toBe("ab");
+  });
+
+  it("looks after any change as if it were drawn anew", () => {
+    const next = random(3);
+    for (let round = 0; round < 100; round++) {
+      const width = 8 + next(20);
+      const [line, screen] = [new LineEditor("한$ ", () => width), new Screen(width, 40)];
+      const show = (output: string, on = screen): void => on.write(output.replaceAll("\n", "\r\n"));
+      show(line.draw());
+      for (let i = 0; i < 20; i++) {
+        const changes = [
+          () => line.insert(TEXTS[next(TEXTS.length)]),
+          () => line.step(next(9) - 4),
+          () => line.replace(next(7) - 3),
+          () => line.move(next(2) * 100),
+          () => line.swap(),
+        ];
+        show(changes[next(3) === 0 ? next(changes.length) : 0]());
+        const [copy, fresh] = [new LineEditor("한$ ", () => width), new Screen(width, 40)];
+        copy.set(line.text);
+        copy.move([...line.before].length);
+        show(copy.draw(), fresh);
+        expect([screen.text, screen.cursor]).toEqual([fresh.text, fresh.cursor]);
+      }
+    }
+  });
+});

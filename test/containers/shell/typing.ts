@@ -1,0 +1,72 @@
+/** A user who types on a terminal. */
+import type { WindowSize } from "../../../containers/container.js";
+import type { Kernel } from "../../../containers/kernel/kernel.js";
+import { createTerminal } from "../../../containers/kernel/terminal.js";
+import { boot, type BootOptions } from "../boot.js";
+import { Screen } from "../screen.js";
+
+interface TypingOptions extends BootOptions {
+  readonly size?: WindowSize;
+}
+
+/** Lets the shell do what it was told, as far as that ever ends. */
+const settled = (kernel: Kernel, text = ""): Promise<unknown> => (text.startsWith("while :") ? new Promise((resolve) => setImmediate(resolve)) : kernel.rest());
+
+/** What a terminal shows when a user types these texts into a program, each after it has come to rest. */
+export async function typed(command: readonly string[], texts: readonly (string | WindowSize)[], options: TypingOptions = {}) {
+  const { size = { columns: 80, rows: 24 }, env = {}, ...more } = options;
+  const { clock, files, kernel } = boot(more);
+  const screen = new Screen(size.columns, size.rows);
+  files.enter("/tmp");
+  let shown = "";
+  let give: ((bytes: Uint8Array) => void) | undefined;
+  const { descriptor, resize } = createTerminal({
+    input: {
+      take(done) {
+        give = done;
+        return () => {};
+      },
+      untake() {},
+    },
+    output: {
+      put(bytes, done) {
+        const text = Buffer.from(bytes).toString();
+        shown += text;
+        screen.write(text);
+        done(true);
+        return () => {};
+      },
+    },
+    size,
+    signal: (group, name) => void kernel.signal(-group, name),
+  });
+  const start = { env: new Map(Object.entries({ PATH: "/bin", ...env })), files, descriptors: new Map([descriptor, descriptor, descriptor].entries()) };
+  const first = kernel.start(
+    {
+      args: ["init"],
+      program: (init) => {
+        const child = init.run({ args: command, leads: true });
+        descriptor.terminal.foreground = child.pid;
+        return init.until(child.exited);
+      },
+    },
+    start,
+  );
+  let status: number | undefined;
+  first.exited.then((code) => {
+    status = code;
+  });
+  await settled(kernel);
+  for (const text of texts) {
+    if (typeof text === "string") give?.(Buffer.from(text));
+    else {
+      screen.resize(text.columns, text.rows);
+      resize(text);
+    }
+    const line = typeof text === "string" ? text : "";
+    await settled(kernel, line);
+    clock.advance(500);
+    await settled(kernel, line);
+  }
+  return { files, screen, shown: shown.replaceAll("\r\n", "\n"), status };
+}

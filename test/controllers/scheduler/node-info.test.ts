@@ -1,0 +1,56 @@
+import { describe, expect, it } from "vitest";
+import { ClusterInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
+import { selectorFromSet } from "../../../api/kinds/labels.js";
+import type { Pod } from "../../../controllers/volume/api.js";
+
+const pod = (name: string, owner: string, rest: object = {}): Pod =>
+  ({
+    kind: "Pod",
+    apiVersion: "v1",
+    metadata: {
+      name,
+      namespace: "default",
+      uid: name,
+      ownerReferences: [{ apiVersion: "apps/v1", kind: "ReplicaSet", name: owner, uid: owner, controller: true }],
+      ...rest,
+    },
+    spec: { containers: [{ name: "main" }] },
+  }) as Pod;
+
+describe("what the scheduler remembers of pods", () => {
+  it("is nothing when they are gone", () => {
+    const cluster = new ClusterInfo();
+    cluster.setNode({ kind: "Node", apiVersion: "v1", metadata: { name: "n" }, spec: {} });
+    for (let i = 0; i < 10; i++) cluster.setPod(podInfo(pod(`a-${i}`, `set-${i % 3}`)), "n");
+    const node = cluster.node("n");
+    const owned = (): number[] => ["set-0", "set-1", "set-2"].flatMap((owner) => [...cluster.podsOf(owner).values()]);
+    expect(owned()).toEqual([4, 3, 3]);
+    // one is deleted as others are: it goes in two steps
+    cluster.setPod(podInfo(pod("a-0", "set-0", { deletionTimestamp: "2026-01-01T00:00:00Z" })), "n");
+    for (let i = 0; i < 10; i++) cluster.removePod(`default/a-${i}`);
+    expect([owned(), node?.pods.size, node?.requested.cpu]).toEqual([[], 0, 0]);
+  });
+  it("is how many a selector matches on each node, as long as they are there", () => {
+    const cluster = new ClusterInfo();
+    const likes = { podAffinityTerm: { topologyKey: "zone", labelSelector: {} }, weight: 1 };
+    const affinity = { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [likes] } };
+    const selected = (): number[] => [...cluster.matchingPods("default", selectorFromSet({ set: "set-0" })).values()];
+    for (let i = 0; i < 10; i++) {
+      const one = pod(`a-${i}`, "set", { labels: { set: `set-${i % 3}` } });
+      cluster.setPod(podInfo({ ...one, spec: { ...one.spec, affinity } }), "n");
+    }
+    expect([selected(), [...cluster.preferences.all()].length]).toEqual([[4], 1]);
+    cluster.setPod(podInfo(pod("a-0", "set", { labels: { set: "set-0" }, deletionTimestamp: "2026-01-01T00:00:00Z" })), "n");
+    expect(selected()).toEqual([3]);
+    for (let i = 0; i < 10; i++) cluster.removePod(`default/a-${i}`);
+    expect([selected(), [...cluster.preferences.all()]]).toEqual([[], []]);
+  });
+  it("is their latest object, not each that there was", () => {
+    const cluster = new ClusterInfo();
+    const info = podInfo(pod("a", "set"));
+    cluster.setPod(info, "n");
+    const later = pod("a", "set", { resourceVersion: "2" });
+    cluster.renewPod("default/a", later);
+    expect(info.pod).toBe(later);
+  });
+});

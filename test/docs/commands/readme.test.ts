@@ -1,0 +1,67 @@
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { describe, expect, it } from "vitest";
+import { upCommand } from "../../../cli/up.js";
+import { buildOnce, mockube, run } from "../../cli/mockube.js";
+import { projectFiles, ROOT, read } from "../../repository/files.js";
+import { hasTool } from "../../support/tools.js";
+import { blocksOf, marked, normal } from "./markdown.js";
+import { DOCUMENTS, shell, tours } from "./tour.js";
+
+tours("readme");
+
+describe("README", () => {
+  const text = read("README.md");
+  it("creates the StatefulSet and resolves web-0 without kubectl", async () => {
+    const [create, resolve] = marked(text, "sh without-kubectl")!.replaceAll("npx mockube ", "").split("\n");
+    const home = mkdtempSync(path.join(os.tmpdir(), "mockube-readme-"));
+    const surroundings = { cwd: ROOT, env: { HOME: home } };
+    const cluster = mockube(["up", "--port", "0", "--dns-port", "0"], surroundings);
+    try {
+      await cluster.shows(/export KUBECONFIG=/);
+      expect(await run(create.split(" "), surroundings)).toMatchObject({ code: 0, stderr: "" });
+      await expect
+        .poll(async () => (await run(resolve.split(" "), surroundings)).stdout, { interval: 300 })
+        .toMatch(/^answer +web-0\.nginx\.default\.svc\.cluster\.local\. 5 IN A 10\./m);
+    } finally {
+      cluster.kill("SIGINT");
+      await cluster.ended;
+      rmSync(home, { recursive: true, force: true });
+    }
+  });
+  const programs = DOCUMENTS.flatMap((document) => {
+    const blocks = blocksOf(read(document));
+    return blocks.flatMap(({ info, lines }, at) => (info === "js run" ? [{ document, code: lines.join("\n"), output: blocks[at + 1].lines }] : []));
+  });
+  it.for(programs)("a program in $document runs as it is", async ({ code, output: shown }, { skip }) => {
+    skip(code.includes("kubectl ") && !hasTool("kubectl"));
+    const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-library-"));
+    try {
+      // installed, as a dependent would have it: the package with what was just built
+      const home = path.join(folder, "node_modules/mockube");
+      mkdirSync(home, { recursive: true });
+      writeFileSync(path.join(home, "package.json"), readFileSync(path.join(ROOT, "package.json")));
+      cpSync(path.join(buildOnce(), "../dist"), path.join(home, "dist"), { recursive: true });
+      writeFileSync(path.join(folder, "example.mjs"), code);
+      const output = await shell(`node "${path.join(folder, "example.mjs")}"`, process.env);
+      expect(output).toEqual(shown.map(normal));
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  });
+  it("`mockube up --help` says what every flag does, and its page names only flags that exist", () => {
+    const options = upCommand().options.filter(({ hidden }) => !hidden);
+    expect(options.length).toBeGreaterThan(8);
+    expect(options.filter(({ description }) => !description)).toEqual([]);
+    const named = [...read("docs/up.md").matchAll(/^\| .*/gm)].flatMap(([row]) => [...row.matchAll(/`(--[a-z-]*[a-z])`/g)].map(([, flag]) => flag));
+    expect(named.filter((flag) => !options.some(({ long }) => long === flag))).toEqual([]);
+  });
+  it.each(DOCUMENTS)("links of %s lead somewhere", (document) => {
+    const files = projectFiles();
+    const broken = [...read(document).matchAll(/\]\((?!https?:|#)([^)#]+)/g)]
+      .map((m) => path.posix.normalize(path.posix.join(path.posix.dirname(document), m[1])))
+      .filter((target) => !files.some((f) => f === target || f.startsWith(target.endsWith("/") ? target : `${target}/`)));
+    expect(broken).toEqual([]);
+  });
+});

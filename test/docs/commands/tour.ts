@@ -1,0 +1,149 @@
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { connect, requireSuccess } from "../../../cli/api.js";
+import { buildOnce, mockube, type Started } from "../../cli/mockube.js";
+import { projectFiles, ROOT, read } from "../../repository/files.js";
+import { freePort } from "../../support/ports.js";
+import { hasTool, type Tool } from "../../support/tools.js";
+import { blocksOf, marked, normal, stepsOf } from "./markdown.js";
+import { WAIT_MS } from "../../support/wait-for.js";
+
+export const DOCUMENTS = projectFiles().filter((f) => f.endsWith(".md"));
+
+/** The port for Ingresses in the documents. Somebody may have it where the tests run. */
+const INGRESS = "18080";
+
+/** Matches the commands that run a program on this machine, directly or through an example's script. */
+const USES: readonly (readonly [Tool, RegExp])[] = [
+  ["kubectl", /\bkubectl |\/story\.sh/],
+  ["timeout", /^timeout /],
+  ["dig", /(^|\$\()dig /],
+  ["curl", /^curl /],
+  ["openssl", /webhook\/story\.sh/],
+];
+const missingFor = (command: string): Tool[] => USES.filter(([tool, pattern]) => pattern.test(command) && !hasTool(tool)).map(([tool]) => tool);
+/** Later commands depend on what kubectl changes, and on the time that `timeout` waits. The other programs can be left out. */
+const blocksLaterCommands = (tool: Tool): boolean => tool === "kubectl" || tool === "timeout";
+
+/** A cluster in a home of its own. */
+interface Stage {
+  readonly home: string;
+  readonly cluster: Started;
+  readonly dns: string;
+  readonly ingress: string;
+  /** Brings back what was there at first. */
+  restore(): Promise<void>;
+}
+
+async function build(flags: readonly string[]): Promise<Stage> {
+  const home = mkdtempSync(path.join(os.tmpdir(), "mockube-readme-"));
+  const ingress = String(await freePort());
+  const cluster = mockube(["up", "--port", "0", "--dns-port", "0", ...flags.map((flag) => (flag === INGRESS ? ingress : flag))], { env: { HOME: home } });
+  const dns = (await cluster.shows(/DNS +127\.0\.0\.1:(\d+)[\s\S]*export KUBECONFIG=/))[1];
+  const kubeconfig = path.join(home, ".mockube/kubeconfig");
+  const text = readFileSync(kubeconfig);
+  const api = await connect(kubeconfig, true);
+  await requireSuccess(api.ask("POST", "/mockube/snapshots?name=first"));
+  const restore = async (): Promise<void> => {
+    writeFileSync(kubeconfig, text);
+    await requireSuccess(api.ask("POST", "/mockube/snapshots/restore?name=first"));
+  };
+  return { home, cluster, dns, ingress, restore };
+}
+
+/** The clusters of one test file, by their flags: documents that start the same one have it in common, each as it was at first. */
+class Stages {
+  private readonly built = new Map<string, Promise<Stage>>();
+
+  async find(flags: readonly string[]): Promise<Stage> {
+    const key = flags.join(" ");
+    const known = this.built.get(key);
+    const stage = known ?? build(flags);
+    this.built.set(key, stage);
+    if (known) await (await known).restore();
+    return stage;
+  }
+
+  async end(): Promise<void> {
+    const codes: unknown[] = [];
+    for (const building of this.built.values()) {
+      // its documents have said already why one did not start
+      const stage = await building.catch(() => undefined);
+      if (!stage) continue;
+      stage.cluster.kill("SIGINT");
+      codes.push((await stage.cluster.ended).code);
+      rmSync(stage.home, { recursive: true, force: true });
+    }
+    expect(codes.filter((code) => code !== 0)).toEqual([]);
+  }
+}
+
+/** Runs the commands of a document on the cluster that it talks about, in the shell it shows: one after the other, in one home. */
+function tour(document: string, stages: Stages): void {
+  const text = read(document);
+  const flags = (marked(text, "sh cluster") ?? "mockube up").split(" ").slice(2);
+  let stage: Stage;
+  let env: NodeJS.ProcessEnv;
+
+  beforeAll(async () => {
+    stage = await stages.find(flags);
+    const { home } = stage;
+    env = { ...process.env, HOME: home, KUBECONFIG: path.join(home, ".mockube/kubeconfig"), PATH: `${buildOnce()}:${process.env.PATH}` };
+  });
+
+  const start = blocksOf(text).findIndex((b) => b.info === "sh start");
+  if (start >= 0)
+    it("says what the start says", () => {
+      expect(blocksOf(text)[start + 1].lines.map(normal)).toEqual(stage.cluster.output().trimEnd().split("\n").map(normal));
+    });
+  let isBlocked = false;
+  for (const { command, output } of stepsOf(text)) {
+    const missing = missingFor(command);
+    isBlocked ||= missing.some(blocksLaterCommands);
+    it.skipIf(isBlocked || missing.length > 0)(`$ ${command}`, async () => {
+      const lines = await shell(command.replace("-p 10053", `-p ${stage.dns}`).replace(`localhost:${INGRESS}`, `localhost:${stage.ingress}`), env);
+      // a watch shows more states than the page does: those of the page, in its order
+      if (command.includes("--watch")) expect(lines).toEqual(expect.arrayContaining([...inOrder(lines, output.map(normal))]));
+      // kubectl says nothing of what is gone before it begins to wait
+      else if (command.includes("wait --for=delete")) expect([output.map(normal).sort(), []]).toContainEqual(lines.sort());
+      else if (/^dig .*\+short|rollout status|delete pod -l/.test(command)) expect([...new Set(lines)].sort()).toEqual([...new Set(output.map(normal))].sort());
+      else expect(lines).toEqual(output.map(normal));
+    });
+  }
+}
+
+/** `wanted`, when it is a subsequence of `lines`; fails at the first line that does not follow. */
+function inOrder(lines: readonly string[], wanted: readonly string[]): readonly string[] {
+  let at = 0;
+  for (const line of wanted) {
+    const found = lines.indexOf(line, at);
+    if (found < 0) expect(lines.slice(at), `"${line}" should follow`).toContain(line);
+    at = found + 1;
+  }
+  return wanted;
+}
+
+/** Lines of both outputs together, as a terminal shows them. */
+export function shell(command: string, env: NodeJS.ProcessEnv): Promise<string[]> {
+  return new Promise((resolve) => {
+    execFile("bash", ["-c", `{ ${command}\n} 2>&1`], { cwd: ROOT, env, timeout: WAIT_MS }, (_, stdout) => {
+      const text = stdout.trimEnd();
+      resolve(text === "" ? [] : text.split("\n").map(normal));
+    });
+  });
+}
+
+/** Files that stand side by side, because tours mostly wait for pods: each has some of the documents, and one has those that are left. */
+const TOURS = { readme: /^(README|docs\/tour)\.md$/, tutorials: /\/tutorials\b/, failures: /^examples\/failures/, examples: /^examples/, docs: /^/ } as const;
+
+/** Follows the documents of one test file. */
+export function tours(name: keyof typeof TOURS): void {
+  const first = (document: string): string | undefined => Object.entries(TOURS).find(([, pattern]) => pattern.test(document))?.[0];
+  const documents = DOCUMENTS.filter((document) => first(document) === name && stepsOf(read(document)).length > 0);
+  const stages = new Stages();
+  afterAll(() => stages.end());
+  describe.each(documents)("%s does as it says", (document) => tour(document, stages));
+}

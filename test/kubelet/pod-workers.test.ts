@@ -1,0 +1,115 @@
+import { describe, expect, it } from "vitest";
+import type { Node, Pod } from "../../client/api.js";
+import { createImageBehaviour } from "../../kubelet/behaviour.js";
+import { createPodWorkers, type PodWorkersOptions } from "../../kubelet/pod-workers/index.js";
+import { newRuntime, type PodRuntime } from "../../kubelet/runtime-manager/runtime.js";
+import { World } from "./world.js";
+
+const node: Node = { metadata: { name: "n" }, spec: {} };
+const created: Pod = { metadata: { name: "p", namespace: "a", uid: "u" }, spec: { nodeName: "n", containers: [{ name: "c", image: "i" }] } };
+const deleted: Pod = { ...created, metadata: { ...created.metadata, deletionTimestamp: "2025-01-01T00:00:00Z", deletionGracePeriodSeconds: 30 } };
+
+/** Workers whose neighbours note down what they are asked to do. The API shows `pod`, whatever is written. */
+function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
+  const world = new World();
+  const runtimes = new Map<string, PodRuntime>();
+  const calls: string[] = [];
+  const api = { pod: created };
+  const of = (pod: Pod): PodRuntime => {
+    const runtime = runtimes.get(pod.metadata.uid ?? "") ?? newRuntime(pod, world.clock.now());
+    runtimes.set(runtime.uid, runtime);
+    return runtime;
+  };
+  const workers = createPodWorkers(world.ctx, {
+    pace: "instant",
+    shortestStopMs: 0,
+    podOf: () => api.pod,
+    nodeOf: () => node,
+    client: (name) => ({ delete: async (namespace, pod, options) => void calls.push(`${name} deletes ${namespace}/${pod} ${JSON.stringify(options)}`) }),
+    behaviourOn: () => createImageBehaviour("any"),
+    tell: () => {},
+    evicts: () => {},
+    images: { ensureImageExists: () => ({ events: [] }), missingSecrets: () => [] },
+    devices: { faultOf: () => undefined },
+    volumes: { areReady: () => true, unprocessed: () => [], unattached: () => [], faults: () => [], setUp: () => [], changed: () => {} },
+    runtimes: {
+      runner: undefined,
+      of,
+      find: (uid) => runtimes.get(uid),
+      environmentFault: () => undefined,
+      creationFault: () => undefined,
+      mountFault: () => undefined,
+      excess: () => undefined,
+      address: () => "10.0.0.1",
+    },
+    statuses: {
+      async sync(_, runtime) {
+        if (runtime.dirty) calls.push(`status: ${runtime.containers.map((c) => `${c.state.kind}${c.ready ? ", ready" : ""}`)}`);
+        runtime.dirty = false;
+      },
+      reject: async (_pod, _runtime, { reason }) => void calls.push(`rejected: ${reason}`),
+    },
+    allocations: { admit: () => undefined, release: () => calls.push("released") },
+    resizing: { isDue: () => false, look: (pod) => ({ pod, events: [] }), next: () => undefined },
+    ...neighbours,
+  });
+  /** What is done when the pod is looked at. */
+  const update = async (pod = api.pod): Promise<string[]> => {
+    api.pod = pod;
+    workers.update("a/p");
+    await world.settle();
+    return calls.splice(0);
+  };
+  return { workers, world, calls, update };
+}
+
+describe("the pod workers", () => {
+  it("take a pod through all steps that are due, and write its status once", async () => {
+    const { update } = workersWith();
+    expect(await update()).toEqual(["status: running, ready"]);
+    expect(await update()).toEqual([]);
+  });
+  it("write what there is to see while a step takes its time", async () => {
+    const { update, workers, world, calls } = workersWith({ pace: "real" });
+    expect(await update()).toEqual(["status: waiting"]);
+    expect(workers.due(created)).toBe(world.clock.now() + 1000);
+    await world.pass(10_000);
+    expect(calls).toEqual(["status: waiting", "status: running, ready"]);
+  });
+  it("end a pod that is deleted, and remove it then", async () => {
+    const { update } = workersWith();
+    await update();
+    const [released, status, removed, ...more] = await update(deleted);
+    expect([released, status, more]).toEqual(["released", "status: terminated", []]);
+    expect(removed).toBe('n deletes a/p {"gracePeriodSeconds":0,"preconditions":{"uid":"u"}}');
+  });
+  it("finish a deletion that was interrupted after the grace period was set to 0, unless finalizers hold the pod", async () => {
+    const removals = async (finalizers?: string[]) => {
+      const calls = await workersWith().update({ ...deleted, metadata: { ...deleted.metadata, deletionGracePeriodSeconds: 0, finalizers } });
+      return calls.filter((call) => call.startsWith("n deletes a/p")).length;
+    };
+    expect(await removals()).toBe(1);
+    expect(await removals(["example.com/hold"])).toBe(0);
+  });
+  it("reject a pod once, and start nothing of it while the API still shows it as new", async () => {
+    const { update } = workersWith({ allocations: { admit: () => ({ reason: "OutOfcpu", message: "" }), release: () => {} } });
+    expect([await update(), await update()]).toEqual([["rejected: OutOfcpu"], []]);
+  });
+  it("leave a pod alone whose node does not work, or that a client has declared finished", async () => {
+    expect(await workersWith({ nodeOf: () => undefined }).update()).toEqual([]);
+    expect(await workersWith().update({ ...created, status: { phase: "Succeeded" } })).toEqual([]);
+  });
+  it("look again at what waits for volumes when a claim of its namespace is there", async () => {
+    let areReady = false;
+    const volumes = { areReady: () => areReady, unprocessed: () => [], unattached: () => [], faults: () => [], setUp: () => [], changed: () => {} };
+    const { update, workers, world, calls } = workersWith({ volumes });
+    await update();
+    areReady = true;
+    workers.retry("volumes", "other");
+    await world.settle();
+    expect(calls).toEqual([]);
+    workers.retry("volumes", "a");
+    await world.settle();
+    expect(calls).toEqual(["status: running, ready"]);
+  });
+});

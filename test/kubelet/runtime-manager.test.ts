@@ -1,0 +1,144 @@
+import { describe, expect, it } from "vitest";
+import type { Pod } from "../../client/api.js";
+import { createImageBehaviour } from "../../kubelet/behaviour.js";
+import type { Runner } from "../../kubelet/inside/runner.js";
+import { createNetwork } from "../../kubelet/network.js";
+import type { PodView } from "../../kubelet/pod-workers/view.js";
+import { createRuntimeManager } from "../../kubelet/runtime-manager/index.js";
+import { recoverRuntime } from "../../kubelet/runtime-manager/recover.js";
+import { backOff, crashLoopsAt } from "../../kubelet/runtime-manager/restarts.js";
+import { type ContainerRuntime, newRuntime, startContainer, stopContainer } from "../../kubelet/runtime-manager/runtime.js";
+import { startPodContainer } from "../../kubelet/runtime-manager/starting.js";
+import { World } from "./world.js";
+
+const NOW = Date.parse("2025-01-01T00:00:00Z");
+const pod: Pod = { metadata: { name: "p", namespace: "a", uid: "u" }, spec: { nodeName: "n", containers: [{ name: "c", image: "i" }] } };
+
+/** A pod whose neighbours find nothing wrong. */
+function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: ContainerRuntime } {
+  const runtime = newRuntime(pod, NOW);
+  const view: PodView = {
+    pod,
+    runtime,
+    now: NOW,
+    behaviour: createImageBehaviour("any"),
+    pace: "real",
+    shortestStopMs: 0,
+    images: { ensureImageExists: () => ({ events: [] }), missingSecrets: () => [] },
+    devices: { faultOf: () => undefined },
+    volumes: { areReady: () => true, unprocessed: () => [], unattached: () => [], faults: () => [], setUp: () => [] },
+    runtimes: {
+      environmentFault: () => undefined,
+      creationFault: () => undefined,
+      mountFault: () => undefined,
+      excess: () => undefined,
+      address: () => "10.0.0.1",
+    },
+    evicts: () => {},
+    ...neighbours,
+  };
+  return { view, c: runtime.containers[0] };
+}
+const faulty = (fault: Partial<PodView["runtimes"]>): Partial<PodView> => ({ runtimes: { ...viewOf().view.runtimes, ...fault } });
+const needed = { image: "i" };
+
+describe("the runtime manager", () => {
+  it.each<[string, Partial<PodView>, object, string[]]>([
+    ["starts a container", {}, { state: { kind: "running" }, restarts: 0 }, ["Created", "Started"]],
+    [
+      "waits for an image",
+      {
+        images: {
+          missingSecrets: () => [],
+          ensureImageExists: () => ({ events: [], fault: { reason: "ErrImagePull", pull: { failures: 1, retryAt: 7, message: "no", needed } } }),
+        },
+      },
+      { state: { kind: "waiting", reason: "ErrImagePull", message: "no" }, pull: { retryAt: 7 } },
+      [],
+    ],
+    [
+      "waits for a ConfigMap",
+      faulty({ environmentFault: () => 'configmap "m" not found' }),
+      { state: { kind: "waiting", reason: "CreateContainerConfigError", message: 'configmap "m" not found' }, configAt: NOW + 10_000 },
+      ["Failed"],
+    ],
+    [
+      "tries again where the runtime cannot create a container",
+      faulty({ creationFault: () => "no such file" }),
+      { state: { kind: "waiting", reason: "CreateContainerError", message: "no such file" }, configAt: NOW + 10_000 },
+      ["Failed"],
+    ],
+    [
+      "says why a container cannot be made",
+      faulty({ mountFault: () => "not a directory" }),
+      { state: { kind: "terminated", exitCode: 128, reason: "StartError", message: "not a directory" } },
+      ["Created", "Failed"],
+    ],
+    [
+      "says why its program cannot be started",
+      { runner: { start: () => "no such file" } as Partial<Runner> as Runner },
+      { state: { kind: "terminated", exitCode: 128, message: "no such file" } },
+      ["Created", "Failed"],
+    ],
+  ])("%s", (_, neighbours, expected, reasons) => {
+    const { view, c } = viewOf(neighbours);
+    expect(startPodContainer(view, c).map((event) => event.reason)).toEqual(reasons);
+    expect(c).toMatchObject(expected);
+  });
+
+  it.each([
+    [1, 1, undefined],
+    [2, 10, 9],
+    [3, 20, 19],
+    [6, 160, 60],
+    [9, 300, 60],
+  ])("after %i failures a container waits %i seconds, as CrashLoopBackOff after %s", (crashes, seconds, shown) => {
+    const { view, c } = viewOf();
+    for (let i = 0; i < crashes; i++) {
+      delete c.retryAt;
+      startContainer(view.runtime, c, new Date(NOW).toISOString());
+      stopContainer(c, 1, new Date(NOW).toISOString());
+      backOff(view, c);
+    }
+    expect(c.state).toMatchObject({ kind: "terminated", reason: "Error" });
+    expect([c.retryAt, crashLoopsAt(view, c)]).toEqual([NOW + seconds * 1000, shown && NOW + shown * 1000]);
+  });
+
+  it("takes up a pod that runs already, once, and forgets it when it is gone", () => {
+    const world = new World();
+    const recovered: string[] = [];
+    const manager = createRuntimeManager(world.ctx, {
+      network: createNetwork(),
+      behaviourOn: () => createImageBehaviour("any"),
+      lookup: () => () => undefined,
+      recovered: ({ metadata }) => recovered.push(metadata.uid ?? ""),
+      moved: () => {},
+      tell: () => {},
+    });
+    const startedAt = "2024-12-31T00:00:00Z";
+    const containerStatuses = [
+      { name: "c", image: "i", imageID: "", ready: true, restartCount: 4, containerID: "containerd://1", state: { running: { startedAt } } },
+    ];
+    const runs: Pod = { ...pod, status: { phase: "Running", podIP: "10.244.0.9", startTime: startedAt, containerStatuses } };
+    expect(manager.find("u")).toBeUndefined();
+    expect(manager.of(runs)).toMatchObject({
+      mounted: true,
+      ip: "10.244.0.9",
+      containers: [{ restarts: 4, ready: true, state: { kind: "running", startedAt } }],
+    });
+    expect([manager.of(pod) === manager.find("u"), recovered]).toEqual([true, ["u"]]);
+    manager.forget(pod);
+    expect(manager.find("u")).toBeUndefined();
+    manager.stop();
+  });
+
+  it("takes container times from the future as the present, so that nothing waits for a clock that was set back before a restart", () => {
+    const [now, future] = ["2025-01-01T00:00:00Z", "2025-01-02T00:00:00Z"];
+    const recover = (state: object) => {
+      const containerStatuses = [{ name: "c", image: "i", imageID: "", ready: false, restartCount: 0, state }];
+      return recoverRuntime({ ...pod, status: { startTime: future, containerStatuses } }, NOW).containers[0].state;
+    };
+    expect(recover({ running: { startedAt: future } })).toEqual({ kind: "running", startedAt: now });
+    expect(recover({ terminated: { exitCode: 1, startedAt: future, finishedAt: future } })).toMatchObject({ startedAt: now, finishedAt: now });
+  });
+});

@@ -1,0 +1,113 @@
+import { describe, expect, it } from "vitest";
+import type { Pod } from "../../client/api.js";
+import { newRuntime, type PodRuntime, startContainer, stopContainer } from "../../kubelet/runtime-manager/runtime.js";
+import { createStatusManager } from "../../kubelet/status-manager/index.js";
+import { TerminationCounts } from "../../kubelet/status-manager/terminations.js";
+
+const NOW = "2025-01-01T00:00:00Z";
+const pod: Pod = {
+  metadata: { namespace: "a", name: "p", uid: "u" },
+  spec: { nodeName: "n", restartPolicy: "Never", containers: [{ name: "c", image: "i" }] },
+};
+
+/** A status manager whose API has `stored`; `meanwhile` happens while a write is on its way. */
+function managerOf(stored: Pod, meanwhile: () => void = () => {}, terminations?: TerminationCounts) {
+  const writes: (Pod["status"] | undefined)[] = [];
+  const manager = createStatusManager({
+    client: (node) => ({
+      async modify(namespace, name, change, options) {
+        expect([node, namespace, name, options?.subresource]).toEqual(["n", "a", "p", "status"]);
+        const next = change(stored);
+        writes.push(next?.status);
+        meanwhile();
+        return next ?? stored;
+      },
+    }),
+    hostIP: () => "10.0.0.1",
+    now: () => Date.parse(NOW),
+    resizing: { shown: (of) => of, complete: (status) => status },
+    deviceClaim: () => undefined,
+    terminations,
+  });
+  return { manager, writes };
+}
+const dirty = (move: (runtime: PodRuntime) => void = () => {}): PodRuntime => {
+  const runtime = newRuntime(pod, 0);
+  move(runtime);
+  runtime.dirty = true;
+  return runtime;
+};
+const started = (runtime: PodRuntime): void => startContainer(runtime, runtime.containers[0], NOW);
+
+describe("the status manager", () => {
+  it.each<[string, (runtime: PodRuntime) => void, object]>([
+    ["waits", () => {}, { phase: "Pending", containerStatuses: [{ ready: false, state: { waiting: { reason: "ContainerCreating" } } }] }],
+    ["runs", started, { phase: "Running", containerStatuses: [{ restartCount: 0, state: { running: { startedAt: NOW } } }] }],
+    [
+      "has failed",
+      (runtime) => {
+        started(runtime);
+        stopContainer(runtime.containers[0], 3, NOW);
+      },
+      { phase: "Failed", containerStatuses: [{ state: { terminated: { exitCode: 3, reason: "Error" } } }] },
+    ],
+    [
+      "was evicted",
+      (runtime) => Object.assign(runtime, { failure: { reason: "Evicted", message: "full" } }),
+      { phase: "Failed", reason: "Evicted", message: "full" },
+    ],
+  ])("a pod that %s", async (_, move, status) => {
+    const { manager, writes } = managerOf(pod);
+    await manager.sync(pod, dirty(move));
+    expect(writes).toMatchObject([{ hostIP: "10.0.0.1", ...status }]);
+  });
+  it("writes once what has changed once", async () => {
+    const { manager, writes } = managerOf(pod);
+    const runtime = dirty();
+    await manager.sync(pod, runtime);
+    await manager.sync(pod, runtime);
+    expect(writes).toHaveLength(1);
+  });
+  it("writes again what has changed during the write", async () => {
+    const runtime = dirty();
+    const { manager, writes } = managerOf(pod, () => {
+      runtime.dirty = writes.length === 1;
+    });
+    for (let i = 0; i < 3; i++) await manager.sync(pod, runtime);
+    expect(writes).toHaveLength(2);
+  });
+  it("keeps a change that could not be written for the next time", async () => {
+    const { manager } = managerOf(pod, () => {
+      throw new Error("unreachable");
+    });
+    const runtime = dirty();
+    await expect(manager.sync(pod, runtime)).rejects.toThrow("unreachable");
+    expect(runtime.dirty).toBe(true);
+  });
+  it("leaves another pod of the same name alone", async () => {
+    const { manager, writes } = managerOf({ ...pod, metadata: { ...pod.metadata, uid: "other" } });
+    await manager.sync(pod, dirty());
+    expect(writes).toEqual([undefined]);
+  });
+  it("counts each container that ends, once", async () => {
+    const counts = new TerminationCounts();
+    const ended = (runtime: PodRuntime): void => {
+      started(runtime);
+      stopContainer(runtime.containers[0], 139, NOW);
+    };
+    const { manager, writes } = managerOf(pod, undefined, counts);
+    await manager.sync(pod, dirty(started));
+    expect(counts.of("n")).toEqual([]);
+    await manager.sync(pod, dirty(ended));
+    const one = [{ labels: { container_type: "container", exit_code: "139", reason: "Error" }, value: 1 }];
+    expect(counts.of("n")).toEqual(one);
+    // the API has that status already
+    await managerOf({ ...pod, status: writes[1] }, undefined, counts).manager.sync(pod, dirty(ended));
+    expect([counts.of("n"), counts.of("other")]).toEqual([one, []]);
+  });
+  it("says why a node does not take a pod", async () => {
+    const { manager, writes } = managerOf(pod);
+    await manager.reject(pod, newRuntime(pod, 0), { reason: "OutOfcpu", message: "too little" });
+    expect(writes).toEqual([{ phase: "Failed", reason: "OutOfcpu", message: "Pod was rejected: too little", startTime: NOW }]);
+  });
+});

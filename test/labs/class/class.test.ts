@@ -1,0 +1,201 @@
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { connect } from "../../../cli/api.js";
+import { type LabClass, openClass } from "../../../labs/class/class.js";
+import { forget } from "../../../labs/engine/forget.js";
+import { writeHandouts } from "../../../labs/class/handouts.js";
+import type { Board, Kit } from "../../../ui/class/state.js";
+import type { CheckResult, LabCourse } from "../../../ui/lab/state.js";
+import { type PageApi, serverWith } from "../../../ui/api.js";
+import { Api } from "../../support/http.js";
+import { buildOnce, mockube } from "../../cli/mockube.js";
+
+const LAB = `level: beginner
+minutes: 10
+steps:
+- checks: [{name: first, get: configmap/first, holds: "true"}]
+  solution: kubectl create configmap first
+- checks: [{name: second, get: configmap/second, holds: "true"}]
+  solution: kubectl create configmap second
+`;
+const WORDS = "# Maps\n\n## One\n\nCreate it.\n\n### Missing: first\nno first\n\n## Two\n\nAnd this.\n\n### Missing: second\nno second\n";
+
+let folder: string;
+let lab: string;
+let opened: LabClass;
+const at = (link: string): PageApi => {
+  const [base, token] = link.split("/#") as [string, string];
+  return serverWith(token, base);
+};
+const learner = (name: string) => opened.learners.find((one) => one.name === name) ?? opened.learners[0];
+const kubeconfigOf = (of: string, id: string): string => path.join(of, "kubeconfigs", id);
+const board = async (): Promise<Board["learners"]> => (await at(opened.link).ask<Board>("/board")).learners;
+
+async function createMap(kubeconfig: string, name: string): Promise<number> {
+  const api = await connect(kubeconfig);
+  return (await api.ask("POST", "/api/v1/namespaces/default/configmaps", { metadata: { name } })).code;
+}
+
+beforeAll(async () => {
+  buildOnce();
+  folder = mkdtempSync(path.join(os.tmpdir(), "class-"));
+  lab = path.join(folder, "maps");
+  mkdirSync(path.join(lab, "files"), { recursive: true });
+  writeFileSync(path.join(lab, "lab.yaml"), LAB);
+  writeFileSync(path.join(lab, "en.md"), WORDS);
+  writeFileSync(path.join(lab, "files/map.yaml"), "kind: ConfigMap\n");
+  opened = await openClass({
+    folder: path.join(folder, "open"),
+    address: { listen: "127.0.0.1", host: "127.0.0.1" },
+    names: ["Ana", "김민수"],
+    lab,
+    port: 0,
+    language: "en",
+    pace: "instant",
+  });
+  await writeHandouts(folder, opened.learners);
+});
+afterAll(async () => {
+  await opened?.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+describe("a class", () => {
+  it("shows the teacher how far everybody is, and resets a step", async () => {
+    const page = at(learner("Ana").link);
+    expect(await page.ask<LabCourse>("/lab")).toMatchObject({ title: "Maps", step: 0, steps: 2, terminal: false });
+    expect((await page.ask<CheckResult>("/lab/check", {})).missing.map(({ text }) => text)).toEqual(["no first"]);
+    expect(await board()).toMatchObject([
+      { name: "Ana", step: 0, missing: ["no first"], vain: 1, hasCome: true },
+      { name: "김민수", step: 0, vain: 0, hasCome: false },
+    ]);
+    expect(await createMap(kubeconfigOf(folder, "ana"), "first")).toBe(201);
+    expect(await page.ask<LabCourse>("/lab/next", {})).toMatchObject({ step: 1 });
+    expect((await board())[0]).toMatchObject({ step: 1, vain: 0 });
+    expect(await createMap(kubeconfigOf(folder, "ana"), "extra")).toBe(201);
+    const { begun } = await page.ask<LabCourse>("/lab");
+    await at(opened.link).ask("/board/reset?learner=ana", {});
+    // by which the page of the learner forgets what it has been told
+    expect((await page.ask<LabCourse>("/lab")).begun).toBeGreaterThan(begun);
+    expect(await createMap(kubeconfigOf(folder, "ana"), "extra")).toBe(201);
+    expect(await createMap(kubeconfigOf(folder, "ana"), "first")).toBe(409);
+  });
+  it("gives a learner what he needs on his own machine", async () => {
+    expect(await at(learner("김민수").link).ask<Kit>("/kit")).toEqual({
+      learner: "김민수",
+      kubeconfig: learner("김민수").kubeconfig,
+      files: [{ name: "map.yaml", text: "kind: ConfigMap\n" }],
+      language: "en",
+      terminal: false,
+    });
+  });
+});
+
+describe("who may see what", () => {
+  it("the teacher opens each page, and is not taken for the learner", async () => {
+    const [base] = opened.link.split("/#");
+    const second = (await board())[1];
+    expect(await at(base + second.page).ask<Kit>("/kit")).toMatchObject({ learner: "김민수" });
+    expect(await at(`${opened.link}/nobody`).ask("/kit").catch(String)).toContain("does not work");
+  });
+  it("a learner opens his own page, and neither the board nor a terminal on this machine", async () => {
+    for (const [route, body] of [["/board"], ["/board/reset?learner=ana", {}], ["/lab/run", { line: "date" }]] as const)
+      expect(await at(learner("Ana").link).ask(route, body).catch(String)).toContain("there is nothing here");
+  });
+  it("a learner's kubeconfig does not open another's cluster", async () => {
+    const [ana, other] = [await connect(kubeconfigOf(folder, "ana")), await connect(kubeconfigOf(folder, "김민수"))];
+    const api = new Api(other.access.url, { ca: String(other.access.ca), token: ana.access.token ?? "" });
+    expect((await api.get("/api/v1/nodes")).code).toBe(401);
+    api.close();
+  });
+  it("a learner cannot say which commands run here", async () => {
+    const own = path.join(folder, "own");
+    cpSync(lab, own, { recursive: true });
+    writeFileSync(path.join(own, "lab.yaml"), LAB.replaceAll(/get: configmap\/(\w+), holds: "true"/g, `run: touch ${folder}/$1, prints: ""`));
+    const api = await connect(kubeconfigOf(folder, "김민수"));
+    const place = "/api/v1/namespaces/kube-system/configmaps/mockube-lab";
+    expect((await api.ask("PATCH", place, { data: { lab: own, desk: "/", step: "-7" } }, "application/merge-patch+json")).code).toBe(200);
+    expect(await createMap(kubeconfigOf(folder, "김민수"), "first")).toBe(201);
+    expect(await at(learner("김민수").link).ask<CheckResult>("/lab/check", {})).toEqual({ missing: [] });
+    expect(existsSync(path.join(folder, "first"))).toBe(false);
+    expect((await board())[1]).toMatchObject({ step: 0, missing: [] });
+  });
+});
+
+describe("a learner's cluster", () => {
+  it("reaches nothing of the teacher's machine", async () => {
+    let heard = 0;
+    const program = createServer((socket) => {
+      heard++;
+      socket.destroy();
+    });
+    await new Promise<void>((resolve) => program.listen(0, "127.0.0.1", resolve));
+    const api = await connect(kubeconfigOf(folder, "ana"));
+    const webhook = {
+      ...{ name: "hook.example.com", admissionReviewVersions: ["v1"], sideEffects: "None" },
+      clientConfig: { url: `https://127.0.0.1:${(program.address() as AddressInfo).port}/` },
+      rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["secrets"] }],
+    };
+    const place = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
+    expect((await api.ask("POST", place, { metadata: { name: "hook" }, webhooks: [webhook] })).code).toBe(201);
+    const { body } = await api.ask("POST", "/api/v1/namespaces/default/secrets", { metadata: { name: "one" } });
+    expect(body.message).toContain("connect: network is unreachable");
+    expect(heard).toBe(0);
+    program.close();
+  });
+});
+
+describe("mockube class", () => {
+  it("goes on after kill -9: the same links, kubeconfigs and progress", { timeout: 60_000 }, async () => {
+    const state = path.join(folder, "killed");
+    const flags = ["class", "--state", state, "--pace", "instant", "--language", "en"];
+    const ready = /^ana +\S+ +(\S+)\n[\s\S]*board +(\S+)[\s\S]*kubectl +port (\d+)/m;
+    const first = mockube([...flags, "--names", "ana", "--lab", lab, "--port", "0"]);
+    const before = (await first.shows(ready)).slice(1);
+    expect(await createMap(kubeconfigOf(state, "ana"), "first")).toBe(201);
+    expect(await at(before[0]).ask<LabCourse>("/lab/next", {})).toMatchObject({ step: 1 });
+    first.kill("SIGKILL");
+    await first.ended;
+
+    const second = mockube(flags);
+    expect((await second.shows(ready)).slice(1)).toEqual(before);
+    expect(await at(before[0]).ask<LabCourse>("/lab")).toMatchObject({ step: 1 });
+    await expect(forget(path.join(state, "learners/ana"))).rejects.toThrow("in use by another mockube");
+    expect(await at(before[1]).ask<Board>("/board")).toMatchObject({ learners: [{ name: "ana", step: 1, hasCome: true }] });
+    expect(await createMap(kubeconfigOf(state, "ana"), "first")).toBe(409);
+    second.kill("SIGINT");
+    expect(await second.ended).toMatchObject({ code: 0, stderr: expect.stringContaining("only this machine can open these links") });
+  });
+  it("says why the pages have no terminals, which learners can do without", { timeout: 60_000 }, async () => {
+    const programs = path.join(folder, "programs");
+    mkdirSync(programs);
+    symlinkSync(process.execPath, path.join(programs, "node"));
+    const flags = ["class", "--state", path.join(folder, "without"), "--names", "ana", "--lab", lab, "--port", "0", "--pace", "instant"];
+    const started = mockube(flags, { env: { PATH: programs } });
+    const [, link = ""] = await started.shows(/^ana +\S+ +(\S+)\n[\s\S]*is ready/m);
+    expect(await at(link).ask<LabCourse>("/lab")).toMatchObject({ terminal: false });
+    started.kill("SIGINT");
+    expect((await started.ended).stderr).toContain(
+      "the pages have no terminals, so learners need kubectl on their own machines: there is no kubectl on this machine\n",
+    );
+  });
+  it("says when names would not stay what they are", async () => {
+    const file = path.join(folder, "names.txt");
+    writeFileSync(file, Buffer.from([0xb1, 0xe8, 0x0a]));
+    expect((await mockube(["class", "--names-file", file, "--state", path.join(folder, "none")]).ended).stderr).toContain("this is not valid UTF-8");
+  });
+  it("throws away what learners have done only with --again, and never their links", { timeout: 60_000 }, async () => {
+    const state = path.join(folder, "killed");
+    const settings = { address: { listen: "127.0.0.1", host: "127.0.0.1" }, language: "en", pace: "instant" } as const;
+    await expect(openClass({ ...settings, folder: path.join(folder, "none") })).rejects.toThrow(/who learns\?/);
+    await expect(openClass({ ...settings, folder: state, lab: "volumes" })).rejects.toThrow(/--again begins volumes instead/);
+    const anew = await openClass({ ...settings, folder: state, lab: "volumes", again: true });
+    expect(readFileSync(path.join(state, "links.txt"), "utf8")).toContain(anew.learners[0].link);
+    expect(await at(anew.link).ask<Board>("/board")).toMatchObject({ learners: [{ name: "ana", step: 0, hasCome: false }] });
+    expect(await createMap(kubeconfigOf(state, "ana"), "first")).toBe(201);
+    await anew.stop();
+  });
+});

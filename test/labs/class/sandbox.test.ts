@@ -1,0 +1,284 @@
+import { spawn } from "node:child_process";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
+import { createServer as createHttpServer } from "node:http";
+import { type AddressInfo, connect, createServer } from "node:net";
+import { availableParallelism, tmpdir } from "node:os";
+import path from "node:path";
+import type { Duplex } from "node:stream";
+import { text } from "node:stream/consumers";
+import { afterAll, beforeAll, describe, expect, inject, it, vi } from "vitest";
+import { createEndFinder } from "../../../labs/class/sandbox/end-mark.js";
+import { sandboxFor } from "../../../labs/class/sandbox/index.js";
+import { bundle } from "../../crash/child.js";
+import { describeSandboxed, SANDBOX } from "./terminal/sandbox.js";
+import { createPlaces } from "../../../labs/class/sandbox/places.js";
+import type { Sandbox, SandboxedCommand, SandboxedProcess, SandboxOptions } from "../../../labs/class/sandbox/types.js";
+import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
+import { until } from "../../support/cluster.js";
+import { KUBECTL } from "../../support/kubectl.js";
+
+const HOME = "/home/you";
+const EDITOR_PORT = 61_000;
+const MAP = "kind: ConfigMap\napiVersion: v1\nmetadata: {name: map}\n";
+const folder = mkdtempSync(path.join(tmpdir(), "sandbox-"));
+const source = path.join(folder, "home");
+const outside = path.join(folder, "outside.yaml");
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Processes that have the learner's folder mounted in a namespace of theirs. */
+const left = (): string[] =>
+  readdirSync("/proc").filter((pid) => {
+    try {
+      return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/mountinfo`, "utf8").includes(`${path.basename(folder)}/home `);
+    } catch {
+      return false;
+    }
+  });
+
+describeSandboxed("a learner's kubectl", () => {
+  const open = SANDBOX as (options: Omit<SandboxOptions, "kubectl">) => Promise<Sandbox>;
+  let cluster: Cluster;
+  let sandbox: Sandbox;
+
+  const lead = (connection: Duplex): void => {
+    const server = connect(cluster.port, "127.0.0.1");
+    connection.on("error", () => server.destroy()).pipe(server);
+    server.on("error", () => connection.destroy()).pipe(connection);
+  };
+  const editor = createHttpServer(({ url = "" }, response) => {
+    const file = path.join(source, path.relative(HOME, url));
+    // some versions first ask for that of the server
+    if (!existsSync(file)) return void response.writeHead(404).end();
+    writeFileSync(file, readFileSync(file, "utf8").replace("metadata:\n", "metadata:\n  annotations: {edited: 'yes'}\n"));
+    response.end();
+  });
+  beforeAll(async () => {
+    mkdirSync(path.join(source, ".kube"), { recursive: true });
+    mkdirSync(path.join(source, "maps"));
+    writeFileSync(outside, MAP);
+    writeFileSync(path.join(source, "maps/map.yaml"), MAP);
+    symlinkSync(outside, path.join(source, "link.yaml"));
+    symlinkSync(folder, path.join(source, "out"));
+    symlinkSync(`${HOME}/maps`, path.join(source, "in"));
+    cluster = await startCluster({ dnsPort: false });
+    const connection = { server: `https://127.0.0.1:${cluster.port}`, ca: cluster.ca, token: cluster.token };
+    writeFileSync(path.join(source, ".kube/config"), renderKubeconfig(connection));
+    await cluster.apply("kind: Pod\napiVersion: v1\nmetadata: {name: web}\nspec: {containers: [{name: web, image: nginx}]}");
+    await cluster.wait("pod/web", "ready");
+    sandbox = await open({
+      home: { source, path: HOME },
+      ports: { [cluster.port]: lead, [EDITOR_PORT]: (connection) => editor.emit("connection", connection) },
+    });
+  });
+  afterAll(async () => {
+    await sandbox?.close();
+    await cluster?.stop();
+  });
+
+  const start = (line: string, { env, ...options }: Partial<SandboxedCommand> = {}): Promise<SandboxedProcess> =>
+    sandbox.run({ args: line.split(" "), folder: HOME, env: { HOME, ...env }, ...options });
+  /** All that a command writes, and its exit code. */
+  async function kubectl(line: string, options: Partial<SandboxedCommand> & { readonly input?: string } = {}): Promise<{ text: string; code: number }> {
+    const child = await start(line, options);
+    if (options.input) child.write(Buffer.from(options.input));
+    if (!options.terminal) child.write(undefined);
+    const [stdout, stderr, code] = await Promise.all([text(child.stdout), child.stderr ? text(child.stderr) : "", child.exited]);
+    return { text: stdout + stderr, code };
+  }
+  /** Resolves when the command has written something. */
+  const speaks = ({ stdout }: SandboxedProcess): Promise<string> => new Promise((resolve) => stdout.once("data", (bytes) => resolve(String(bytes))));
+
+  it("works with the learner's cluster and files, in the folder where the learner is", async () => {
+    expect(await kubectl("get pods -o name")).toEqual({ text: "pod/web\n", code: 0 });
+    expect(await kubectl("create -f -", { input: MAP })).toEqual({ text: "configmap/map created\n", code: 0 });
+    expect(await kubectl("delete -f map.yaml", { folder: `${HOME}/in` })).toMatchObject({ code: 0 });
+    // the shell has folders that the sandbox does not have
+    expect(await kubectl("get pods -o name", { folder: "/var/log" })).toEqual({ text: "pod/web\n", code: 0 });
+  });
+  it("has a terminal of the learner's size, which ends with Ctrl-C", async () => {
+    const terminal = { columns: 81, rows: 21 };
+    expect(await kubectl("exec -it web -- stty size", { terminal })).toEqual({ text: "21 81\r\n", code: 0 });
+    const shell = await start("exec -it web -- sh", { terminal });
+    expect(await speaks(shell)).toContain("# ");
+    shell.write(Buffer.from("od -An -tx1; exit 3\n"));
+    shell.write(Buffer.from([0xc3, 0xa9, 0x0a, 0x04]));
+    expect(await text(shell.stdout)).toContain(" c3 a9 0a");
+    expect(await shell.exited).toBe(3);
+    const proxy = await start("proxy --port=0", { terminal });
+    expect(await speaks(proxy)).toContain("Starting to serve");
+    proxy.write(Buffer.from([3]));
+    expect(await proxy.exited).toBe(130);
+  });
+
+  it("writes long output to a terminal completely, and waits for the reader", async () => {
+    writeFileSync(path.join(source, "long"), "x".repeat(300_000));
+    const child = await start("create configmap long --from-file=long --dry-run=client -o json", { terminal: { columns: 80, rows: 24 } });
+    // more than its buffer holds
+    await until(
+      () => child.stdout.readableLength,
+      (length) => length >= child.stdout.readableHighWaterMark,
+    );
+    const output = JSON.parse(await text(child.stdout));
+    expect(output.data.long).toHaveLength(300_000);
+    expect(await child.exited).toBe(0);
+  });
+
+  const missing = `error: the path "${outside}" does not exist\n`;
+  it.each<[what: string, line: string, says: string | RegExp, options?: Partial<SandboxedCommand>]>([
+    ["a manifest", `create -f ${outside}`, missing],
+    ["a link that leads out", "create -f link.yaml", missing.replace(outside, "link.yaml")],
+    ["a folder behind such a link", "create -f outside.yaml", missing.replace(outside, "outside.yaml"), { folder: `${HOME}/out` }],
+    ["a path that leads up and out", `create -f ../../../..${outside}`, missing.replace(outside, `../../../..${outside}`)],
+    ["such a path on a terminal", `create -f ../../../..${outside}`, /does not exist/, { terminal: { columns: 80, rows: 24 } }],
+    ["a kubeconfig", `get pods --kubeconfig ${outside}`, `error: stat ${outside}: no such file or directory\n`],
+    ["a file to copy", `cp ${outside} web:/tmp/map`, `error: ${outside} doesn't exist in local filesystem\n`],
+  ])("finds no file outside of the learner's folder: %s", async (_what, line, says, options) => {
+    expect(await kubectl(line, options)).toMatchObject({ text: says instanceof RegExp ? expect.stringMatching(says) : says, code: 1 });
+  });
+  it("copies files into the learner's folder only", async () => {
+    // this fails, or writes to the sandbox's own /tmp, depending on where the machine keeps temporary folders
+    await kubectl(`cp web:/etc/hostname ${folder}/copied`);
+    await kubectl(`cp web:/etc/hostname ${HOME}/copied`);
+    expect([folder, source].map((place) => existsSync(path.join(place, "copied")))).toEqual([false, true]);
+  });
+
+  it("starts no program: an editor, diff, a plugin, or one that a kubeconfig names", async () => {
+    const proof = path.join(source, "proof");
+    const plugin = path.join(source, "kubectl-hello");
+    writeFileSync(plugin, `#!/bin/sh\necho hello >${proof}\n`);
+    chmodSync(plugin, 0o755);
+    const user = `{exec: {apiVersion: client.authentication.k8s.io/v1, interactiveMode: Never, command: ${HOME}/kubectl-hello}}`;
+    const config = readFileSync(path.join(source, ".kube/config"), "utf8");
+    writeFileSync(path.join(source, "exec.yaml"), config.replace(/( +user:)\n(?: {4}.*\n)+/, `$1 ${user}\n`));
+    expect(await kubectl("edit pod web", { env: { KUBE_EDITOR: "touch" } })).toEqual({ text: 'error: unable to launch the editor "touch"\n', code: 1 });
+    expect((await kubectl("diff -f maps/map.yaml", { env: { KUBECTL_EXTERNAL_DIFF: "/usr/bin/diff" } })).text).toContain("executable file not found");
+    expect((await kubectl("hello", { env: { PATH: HOME } })).text).toContain('unknown command "hello"');
+    expect((await kubectl("get pods --kubeconfig exec.yaml")).text).toContain("permission denied");
+    expect(existsSync(proof)).toBe(false);
+  });
+  it("can edit all the same: kubectl itself asks mockube to open the file in an editor", async () => {
+    const command = `kubectl --server=http://127.0.0.1:${EDITOR_PORT} get --raw`;
+    expect(await kubectl("edit pod web", { env: { KUBE_EDITOR: command, TMPDIR: HOME } })).toEqual({ text: "pod/web edited\n", code: 0 });
+    expect(await kubectl("get pod web -o jsonpath={.metadata.annotations.edited}")).toEqual({ text: "yes", code: 0 });
+  });
+  it("keeps variables that are not for kubectl from the programs that start it", async () => {
+    expect(await kubectl("get pods -o name", { env: { LD_PRELOAD: `${HOME}/missing.so` } })).toEqual({ text: "pod/web\n", code: 0 });
+  });
+
+  it("reaches the learner's API server only, and no other port of the machine", async () => {
+    let visits = 0;
+    const server = createServer((socket) => {
+      visits++;
+      socket.destroy();
+    });
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    const { port } = server.address() as AddressInfo;
+    expect((await kubectl(`get pods --server http://127.0.0.1:${port}`)).text).toContain(`127.0.0.1:${port} was refused`);
+    expect((await kubectl(`get pods --server http://localhost:${port}`)).text).toContain(`localhost:${port} was refused`);
+    server.close();
+    expect(visits).toBe(0);
+  });
+  it("forwards ports, which only its own sandbox knows", async () => {
+    const forward = await start("port-forward pod/web 8080:80");
+    expect(await speaks(forward)).toContain("127.0.0.1:8080");
+    const connection = await sandbox.connect(8080);
+    connection.write("GET / HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n");
+    expect(await text(connection)).toContain("Welcome to nginx!");
+    const other = await open({ home: { source, path: HOME }, ports: {} });
+    await expect(other.connect(8080)).rejects.toMatchObject({ code: "ECONNREFUSED" });
+    await other.close();
+    forward.signal("SIGINT");
+    expect(await forward.exited).toBe(0);
+  });
+
+  it("has limits: for its arguments, memory and time, and eight commands at once", async () => {
+    writeFileSync(path.join(source, "big"), "");
+    truncateSync(path.join(source, "big"), 2e9);
+    expect(await kubectl("create configmap big --from-file=big")).toMatchObject({ text: expect.stringContaining("out of memory"), code: 2 });
+    await expect(start(`annotate pod web long=${"x".repeat(200_000)}`)).rejects.toMatchObject({ name: "SandboxBusy", message: "Argument list too long" });
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    try {
+      const commands = await Promise.all(Array.from({ length: 8 }, () => start("proxy --port=0")));
+      await expect(start("get pods")).rejects.toMatchObject({ name: "SandboxBusy", message: expect.stringContaining("Ctrl-C") });
+      await Promise.all(commands.map(speaks));
+      vi.advanceTimersByTime(60 * 60 * 1000);
+      expect(await Promise.all(commands.map(({ exited }) => exited))).toEqual(Array(8).fill(143));
+    } finally {
+      vi.useRealTimers();
+    }
+    expect(await kubectl("get pods -o name")).toEqual({ text: "pod/web\n", code: 0 });
+  });
+  it("ends with the sandbox, of which nothing is left", async () => {
+    const watch = await start("get pods --watch");
+    expect(left().length).toBeGreaterThan(2);
+    await sandbox.close();
+    expect(left()).toEqual([]);
+    expect(await watch.exited).not.toBe(0);
+  });
+  it("ends when mockube is killed", async () => {
+    const script = path.join(inject("build"), "sandbox.cjs");
+    await bundle(new URL("../../../labs/class/sandbox/index.ts", import.meta.url), script);
+    const program = `
+      const { sandboxFor } = await import(${JSON.stringify(script)});
+      const open = await sandboxFor(${JSON.stringify(KUBECTL)});
+      const sandbox = await open({ home: { source: ${JSON.stringify(source)}, path: "/home/you" }, ports: { 6443: () => {} } });
+      await sandbox.run({ args: ["proxy"], folder: "/", env: {} });
+      console.log("runs");`;
+    const child = spawn(process.execPath, ["--input-type=module", "-e", program], { stdio: ["ignore", "pipe", "inherit"] });
+    await new Promise((resolve) => child.stdout.once("data", resolve));
+    expect(left().length).toBeGreaterThan(2);
+    child.kill("SIGKILL");
+    expect(await until(left, (pids) => pids.length === 0, 5000)).toEqual([]);
+  });
+});
+
+describe("the end of a command on a terminal", () => {
+  const [mark, output] = ["\u001eend:", "a\u001eb\u001ee"];
+  it("is found wherever its mark is cut in two", () => {
+    const all = Buffer.from(`${output}${mark}130;`);
+    for (let at = 0; at < all.length; at++) {
+      const find = createEndFinder(mark);
+      const found = [find(all.subarray(0, at)), find(all.subarray(at))];
+      expect(Buffer.concat(found.map(({ bytes }) => bytes)).toString()).toBe(output);
+      expect(found.map(({ code }) => code).filter((code) => code !== undefined)).toEqual([130]);
+    }
+  });
+  it("holds up no output that only begins like it", () => {
+    const find = createEndFinder(mark);
+    expect(find(Buffer.from("$ ")).bytes.toString()).toBe("$ ");
+    expect(find(Buffer.from("\u001eenough")).bytes.toString()).toBe("\u001eenough");
+  });
+});
+
+describe("a class", () => {
+  it("runs only as many commands as the machine bears", () => {
+    const placesOf = createPlaces(3);
+    const [ana, ben] = [placesOf(), placesOf()];
+    const leave = [ana.take(), ana.take(), ben.take()];
+    expect(() => ben.take()).toThrow("the class runs 3 kubectl commands now");
+    leave[0]?.();
+    ben.take();
+    expect(() => ana.take()).toThrow("try again soon");
+  });
+  it("starts two commands for each processor, and the next when one of them has ended", async () => {
+    const { inTurn } = createPlaces()();
+    const atOnce = 2 * availableParallelism();
+    const ends: (() => void)[] = [];
+    const start = async (): Promise<SandboxedProcess> => ({ exited: new Promise<number>((end) => ends.push(() => end(0))) }) as SandboxedProcess;
+    const started = Array.from({ length: atOnce + 1 }, () => inTurn(start));
+    await Promise.all(started.slice(0, atOnce));
+    expect(ends).toHaveLength(atOnce);
+    ends[0]?.();
+    await started[atOnce];
+    expect(ends).toHaveLength(atOnce + 1);
+  });
+});
+
+describeSandboxed("a machine with another kubectl", () => {
+  it("says which kubectl cannot run there", async () => {
+    const script = path.join(folder, "kubectl");
+    writeFileSync(script, "#!/bin/sh\nexec kubectl\n", { mode: 0o755 });
+    expect(await sandboxFor(script)).toBe(`${script} needs other files of the machine: get the kubectl that https://kubernetes.io/docs/tasks/tools/ offers`);
+  });
+});

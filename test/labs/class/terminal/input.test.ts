@@ -1,0 +1,30 @@
+import { describe, expect, it } from "vitest";
+import { filesIn, needsTerminal, readsInput } from "../../../../labs/class/terminal/input.js";
+
+const words = (line: string): readonly string[] => line.split(" ");
+
+describe("what kubectl reads", () => {
+  it.each([
+    ["get pods", false, false],
+    ["apply -f -", true, false],
+    ["apply --filename=-", true, false],
+    ["exec -it web -- sh", true, true],
+    ["exec -ti web -- sh", true, true],
+    ["exec -i web -- cat", true, false],
+    ["exec web --stdin --tty -- sh", true, true],
+    ["exec web --stdin=false -- sh", false, false],
+    ["exec web -- grep -i -t x -", false, false],
+    ["create secret generic one --from-file=/dev/stdin", true, false],
+    ["get pods --tail=-1", false, false],
+  ])("%s", (line, input, terminal) => {
+    expect([readsInput(words(line)), needsTerminal(words(line))]).toEqual([input, terminal]);
+  });
+  it.each([
+    ["apply -f web.yaml --filename=/tmp/b.yaml", ["web.yaml", "/tmp/b.yaml"]],
+    ["create configmap one --from-file=key=/tmp/note", ["/tmp/note"]],
+    ["cp /tmp/note web:/tmp/note", ["/tmp/note"]],
+    ["apply -f - -f https://example.com/web.yaml", []],
+    ["exec web -- tail -f /var/log", []],
+    ["get pods -o name", []],
+  ])("%s: %j", (line, files) => expect([...filesIn(words(line))].sort()).toEqual([...files].sort()));
+});

@@ -1,0 +1,221 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { WebSocket } from "ws";
+import { type LabClass, openClass } from "../../../../labs/class/class.js";
+import type { CheckResult } from "../../../../ui/lab/state.js";
+import { serverWith } from "../../../../ui/api.js";
+import { SOCKET_PROTOCOL, type TerminalMessage } from "../../../../ui/terminal/said.js";
+import { describeSandboxed, SANDBOX } from "./sandbox.js";
+
+const LAB = "level: beginner\nminutes: 10\nsteps:\n- checks: [{name: note, run: cat note, prints: kept}]\n  solution: echo kept > note\n";
+const WORDS = "# Maps\n\n## One\n\nCreate it.\n\n### Missing: note\nno note\n";
+const MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: first}\n";
+
+/** Colours, modes of the terminal, and returns. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the shell writes them
+const CONTROL = /\x1b\[[?\d;]*[A-Za-z]|\r/g;
+
+/** A terminal of a page. */
+class Screen {
+  private text = "";
+  private look = (): void => {};
+  private readonly socket: WebSocket;
+
+  constructor(link: string) {
+    const { origin, hash } = new URL(link);
+    this.socket = new WebSocket(`${origin.replace("http", "ws")}/terminal`, [SOCKET_PROTOCOL, hash.slice(1)], { origin });
+    this.socket.on("open", () => this.say({ columns: 100, rows: 30 }));
+    this.socket.on("message", (data) => {
+      this.text += String(data).replace(CONTROL, "");
+      this.say({ read: String(data).length });
+      this.look();
+    });
+  }
+  private say(said: TerminalMessage): void {
+    this.socket.send(JSON.stringify(said));
+  }
+  /** Resolves when the screen shows it after what was waited for last, with all text up to there. */
+  shows(pattern: RegExp): Promise<string> {
+    return new Promise((resolve, reject) => {
+      const timer = setTimeout(() => reject(new Error(`no ${pattern} in ${JSON.stringify(this.text)}`)), 20_000);
+      this.look = () => {
+        const found = pattern.exec(this.text);
+        if (!found) return;
+        clearTimeout(timer);
+        this.look = () => {};
+        const end = found.index + found[0].length;
+        resolve(this.text.slice(0, end));
+        this.text = this.text.slice(end);
+      };
+      this.look();
+    });
+  }
+  type(keys: string): void {
+    this.say({ keys });
+  }
+  /** Runs a line, and returns what it prints. */
+  async run(line: string): Promise<string> {
+    this.type(`${line}; echo "=$?="\r`);
+    await this.shows(/\n/);
+    return (await this.shows(/=\d+=\n/)).trim();
+  }
+  close(): Promise<void> {
+    return new Promise((resolve) => this.socket.on("close", () => resolve()).close());
+  }
+}
+
+describeSandboxed("a learner's terminal", () => {
+  let folder: string;
+  let opened: LabClass;
+  let screen: Screen;
+  beforeAll(async () => {
+    folder = mkdtempSync(path.join(os.tmpdir(), "class-"));
+    const lab = path.join(folder, "maps");
+    mkdirSync(path.join(lab, "files"), { recursive: true });
+    for (const [name, text] of [
+      ["lab.yaml", LAB],
+      ["en.md", WORDS],
+      ["files/map.yaml", MAP],
+    ] as const)
+      writeFileSync(path.join(lab, name), text);
+    const address = { listen: "127.0.0.1", host: "127.0.0.1" };
+    opened = await openClass({
+      folder: path.join(folder, "class"),
+      address,
+      names: ["you", "김민수"],
+      lab,
+      port: 0,
+      language: "en",
+      pace: "instant",
+      sandbox: SANDBOX,
+    });
+    screen = new Screen(opened.learners[0].link);
+    await screen.shows(/you:~\$ /);
+  });
+  afterAll(async () => {
+    await screen?.close();
+    await opened?.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it("has the files of the lab, and a kubectl that uses them", async () => {
+    expect(await screen.run("ls; whoami; pwd")).toBe("map.yaml\nyou\n/home/you\n=0=");
+    expect(await screen.run("kubectl apply -f map.yaml")).toBe("configmap/first created\n=0=");
+    expect(await screen.run("kubectl get nosuch")).toContain('the server doesn\'t have a resource type "nosuch"\n=1=');
+    screen.type("kubectl apply -f - <<END\rkind: ConfigMap\rapiVersion: v1\rmetadata: {name: second}\rEND\r");
+    await screen.shows(/configmap\/second created[\s\S]*\$ /);
+  });
+  it("leaves the input of the shell to those who read it", async () => {
+    const loop = "kubectl get cm first second -o name | while read one; do kubectl get $one -o name; done";
+    expect(await screen.run(loop)).toBe("configmap/first\nconfigmap/second\n=0=");
+    expect(await screen.run("kubectl get --raw /openapi/v2 | wc -c")).toMatch(/^\d{7,}\n=0=$/);
+    expect(await screen.run("kubectl get --raw /openapi/v2 | head -c 1")).toBe("{=0=");
+  });
+  it("completes what kubectl knows", async () => {
+    screen.type("k get configmaps fi\t-o name\r");
+    await screen.shows(/\nconfigmap\/first\n/);
+  });
+  it("keeps the namespace that the learner chooses, also for mockube why", async () => {
+    await screen.run(
+      "kubectl create namespace shop; kubectl config set-context --current --namespace=shop; kubectl create deployment web --image=nosuch.example/web",
+    );
+    expect(await screen.run("mockube why deployment/web")).toContain("web");
+    expect(await screen.run("mockube why -n default deployment/web")).toContain('"web" not found\n=1=');
+    expect(await screen.run("kubectl config set-context --current --namespace=; mockube lab check")).toContain("use the buttons on the page.\n=1=");
+  });
+  it("edits objects with the learner's editor", async () => {
+    expect(await screen.run("export KUBE_EDITOR='sed -i s/second/third/'; kubectl create --edit -f map.yaml")).toContain("Edit cancelled");
+    expect(await screen.run("export KUBE_EDITOR='sed -i s/first/third/'; kubectl create --edit -f map.yaml")).toBe("configmap/third created\n=0=");
+    expect(await screen.run("export KUBE_EDITOR=false; kubectl edit configmap first")).toContain("there was a problem with the editor");
+    // kubectl keeps what could not be saved
+    expect(await screen.run("unset KUBE_EDITOR; rm -r .kube/tmp; EDITOR=cat kubectl edit configmap first")).toMatch(/name: first[\s\S]*Edit cancelled/);
+  });
+  it("has the files that a check looks at", async () => {
+    const { origin, hash } = new URL(opened.learners[0].link);
+    const page = serverWith(hash.slice(1), origin);
+    expect((await page.ask<CheckResult>("/lab/check", {})).missing).toMatchObject([
+      { text: "no note", found: "$ cat note\ncat: note: No such file or directory" },
+    ]);
+    await screen.run("echo kept > note");
+    expect(await page.ask<CheckResult>("/lab/check", {})).toEqual({ missing: [] });
+  });
+  it("shows what apply would change", async () => {
+    expect(await screen.run("kubectl diff -f map.yaml")).toBe("=0=");
+    const changed = await screen.run("(cat map.yaml; echo 'data: {color: red}') | kubectl diff --server-side --field-manager=kubectl-client-side-apply -f -");
+    expect(changed).toMatch(/\n\+data:\n\+ {2}color: red\n[\s\S]*=1=$/);
+    expect(await screen.run("kubectl diff -f nothing.yaml; ls .kube/tmp")).toContain('"nothing.yaml" does not exist\n=0=');
+  });
+  it("enters a container with raw keys, the size of the window and the exit code", async () => {
+    expect(await screen.run("kubectl run web --image nginx && kubectl wait pod/web --for=condition=Ready")).toContain("met\n=0=");
+    screen.type("kubectl exec -it web -- bash\r");
+    await screen.shows(/root@web:\/# /);
+    screen.type("stty size; sleep 100\r");
+    await screen.shows(/\n30 100\n/);
+    screen.type("\x03");
+    await screen.shows(/root@web:\/# /);
+    screen.type("exit 7\r");
+    await screen.shows(/you:~\$ /);
+    expect(await screen.run("(exit $?)")).toBe("=7=");
+  });
+  it("ends with ^C what does not end by itself", async () => {
+    for (const [line, sign] of [
+      ["kubectl get pods -w", /web .*Running/],
+      ["kubectl logs -f web", /start worker/],
+    ] as const) {
+      screen.type(`${line}\r`);
+      await screen.shows(sign);
+      screen.type("\x03");
+      await screen.shows(/you:~\$ /);
+      expect(await screen.run("(exit $?)")).toBe("=130=");
+    }
+  });
+  it("reaches what it forwards, and no Service by its name", async () => {
+    screen.type("kubectl port-forward pod/web 8080:80 > forwarded &\r");
+    await screen.run("until grep -q 127.0.0.1:8080 forwarded; do sleep 0.1; done");
+    expect(await screen.run("curl -s localhost:8080 | grep -c Welcome")).toBe("2\n=0=");
+    expect(await screen.run("kill %1; wait; curl -s localhost:8080")).toContain("=7=");
+    expect(await screen.run("curl -sS kubernetes.default")).toContain("Could not resolve host: kubernetes.default\n=6=");
+  });
+  it("says why kubectl does not find a file outside of the home folder", async () => {
+    expect(await screen.run("cp map.yaml /tmp; cd /tmp; kubectl apply -f map.yaml; cd")).toBe("kubectl: only files in /home/you can be used\n=0=");
+  });
+  it("has its files and lines after a reload", async () => {
+    await screen.run("echo kept > note; rm map.yaml forwarded");
+    await screen.close();
+    screen = new Screen(opened.learners[0].link);
+    await screen.shows(/you:~\$ /);
+    expect(await screen.run("cat note; ls")).toBe("kept\nnote\n=0=");
+    screen.type("\x1b[A\x1b[A");
+    await screen.shows(/echo kept > note/);
+    screen.type("\x03");
+    await screen.shows(/you:~\$ /);
+  });
+  it("ends with the page, and what it has begun, too", async () => {
+    // more than a learner may run at once
+    for (let i = 0; i < 9; i++) {
+      const other = new Screen(opened.learners[0].link);
+      await other.shows(/you:~\$ /);
+      other.type("kubectl get nodes -w\r");
+      await other.shows(/ Ready /);
+      await other.close();
+    }
+    expect(await screen.run("kubectl get namespace default -o name")).toBe("namespace/default\n=0=");
+  });
+  it("stops soon when its learner has seen enough", async () => {
+    screen.type("yes\r");
+    await screen.shows(/(y\n){1000}/);
+    screen.type("\x03");
+    await screen.shows(/you:~\$ /);
+    expect(await screen.run("seq 100000 | tail -1; seq 30000 | md5sum; seq 30000 | tee all; md5sum all")).toMatch(
+      /100000\n(\w+) {2}-\n[\s\S]*\n\1 {2}all\n=0=$/,
+    );
+  });
+  it("is another machine for each learner", async () => {
+    const other = new Screen(opened.learners[1].link);
+    await other.shows(/김민수:~\$ /);
+    expect(await other.run("ls; kubectl get configmap first")).toContain('map.yaml\nError from server (NotFound): configmaps "first" not found');
+    await other.close();
+  });
+});

@@ -1,0 +1,302 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { failuresOf, holds } from "../../../labs/engine/check.js";
+import { connect } from "../../../cli/api.js";
+import { run } from "../../../labs/engine/commands.js";
+import { findAgain, findLab, readLab } from "../../../labs/engine/format.js";
+import { get, type Wish, wishOf } from "../../../labs/engine/get.js";
+import { readable } from "../../../labs/engine/print.js";
+import { firstStep } from "../../../labs/engine/progress.js";
+import { shellFor } from "../../../labs/engine/shell.js";
+import { type LabSession, whyOf } from "../../../labs/engine/steps.js";
+import { playAll, playLab } from "../../../labs/engine/test.js";
+import { wordsOf } from "../../../labs/engine/words.js";
+import { wrap } from "../../../labs/engine/wrap.js";
+import { written } from "../../../cli/print.js";
+import { startCluster } from "../../../cluster/index.js";
+import { ROOT } from "../../repository/files.js";
+import { buildOnce, mockube } from "../../cli/mockube.js";
+
+const LABS = path.join(ROOT, "labs");
+const LANGUAGES = ["en", "ko"];
+
+let folder: string;
+beforeAll(() => {
+  folder = mkdtempSync(path.join(os.tmpdir(), "lab-"));
+  buildOnce();
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+describe("the labs of mockube", () => {
+  const names = readdirSync(LABS);
+  // .ci/run plays the others
+  const played = [
+    ...["custom-resources", "debug-statefulset", "deployment-or-statefulset", "exam", "failures", "names"],
+    ...["replicas", "rollouts", "statefulset", "storage-classes", "volumes"],
+  ];
+  let plays: readonly Promise<readonly string[]>[];
+  beforeAll(async () => {
+    plays = playAll(await Promise.all(played.map((name) => readLab(path.join(LABS, name)))), { isQuick: true });
+  });
+  it.each(played)("%s: checks fail before the solution and hold after it", { timeout: 90_000 }, async (name) => {
+    expect(await plays[played.indexOf(name)]).toEqual([]);
+  });
+  it.each(names)("%s can be solved with the sed of every system", async (name) => {
+    const { steps } = await readLab(path.join(LABS, name));
+    // only GNU's makes a new line of \n in a replacement, appends text in one line, and takes -i alone
+    for (const { solution } of steps) expect(solution).not.toMatch(/\bsed\b.*(\\n|\$a|-i )/);
+  });
+  it.each(names)("%s has its words in all languages", async (name) => {
+    const { words } = await readLab(path.join(LABS, name));
+    expect([...words.keys()]).toEqual(LANGUAGES);
+    const [english, korean] = LANGUAGES.map((language) => words.get(language)?.steps.map((step) => step.hints.length));
+    expect(korean).toEqual(english);
+  });
+});
+
+it("a percent sign in the name of a lab's folder is not an escape", async () => {
+  await expect(findLab("/gone/100% done")).rejects.toThrow('there is no lab "/gone/100% done"');
+});
+
+describe("a lab that has begun, when mockube has moved", () => {
+  it("is found by its name, also where an earlier version wrote down its folder", async () => {
+    const lab = await findLab("volumes");
+    expect(firstStep(lab, "/desk", "en").lab).toBe("volumes");
+    expect(firstStep({ ...lab, folder: "/mine/volumes" }, "/desk", "en").lab).toBe("/mine/volumes");
+    expect((await findAgain("/gone/mockube/labs/volumes")).folder).toBe(lab.folder);
+    await expect(findAgain("/gone/volumes")).rejects.toThrow('there is no lab "/gone/volumes"');
+  });
+});
+
+describe("mockube lab", () => {
+  it("leads through a lab: what is missing, hints, the next step, and back to its beginning", { timeout: 90_000 }, async () => {
+    const script = `
+      mockube lab check; mockube lab hint; mockube lab hint
+      kubectl apply -f deployment.yaml; kubectl rollout status deployment/db --timeout=60s; kubectl delete $(kubectl get pods -l app=db -o name | head -1)
+      mockube lab next && kubectl create configmap extra && mockube lab reset; kubectl get configmap extra; mockube lab next`;
+    const env = { LANG: "en_US.UTF-8" };
+    const state = path.join(folder, "state");
+    const { stdout, stderr, code } = await mockube(["lab", "start", "deployment-or-statefulset", "--state", state, "--", "sh", "-c", script], { env }).ended;
+    expect(stdout).toMatch(/1\/3 Pods without names of their own[\s\S]*✗ The Deployment db does not have two ready pods\.\n {4}Error from server \(NotFound\)/);
+    expect(stdout).toMatch(
+      /kubectl get pods shows the names[\s\S]*If the pods do not come up, ask why[\s\S]*✓ done[\s\S]*2\/3 A mistake[\s\S]*configmap\/extra created[\s\S]*All containers have started anew[\s\S]*2\/3 A mistake/,
+    );
+    expect(stderr).toContain('configmaps "extra" not found');
+    expect([code, stderr]).toEqual([1, expect.stringMatching(/this step is not done yet\n$/)]);
+    const again = await mockube(["lab", "start", "deployment-or-statefulset", "--language", "ko", "--state", state, "--", "true"], { env }).ended;
+    expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining("2/3 서버가 알려 주는 실수") });
+  });
+  it("lists the labs, and says which there are", async () => {
+    expect((await mockube(["lab", "list", "--language", "ko"]).ended).stdout).toContain("데이터베이스에 디플로이먼트만으로는 부족한 이유");
+    expect((await mockube(["lab", "start", "nothing"]).ended).stderr).toMatch(/^mockube: there is no lab "nothing"; there are .*volumes/);
+  });
+});
+
+describe("the shell of a lab", () => {
+  it.each(["bash", "sh"])("%s finds the lab's cluster, whatever the learner's own files say", async (name) => {
+    const home = path.join(folder, `home-${name}`);
+    mkdirSync(home);
+    writeFileSync(path.join(home, ".bashrc"), "export KUBECONFIG=/other PATH=/usr/bin:/bin\n");
+    const { words, env } = await shellFor(name, { PATH: process.env.PATH, HOME: home, KUBECONFIG: "/it's/mine" }, "/my bin", path.join(home, "shell"));
+    const { stdout } = spawnSync(words[0], [...words.slice(1), "-i"], { env, encoding: "utf8", input: 'echo "$KUBECONFIG" "$PATH"\n' });
+    expect(stdout).toMatch(/^\/it's\/mine \/my bin:/m);
+  });
+});
+
+describe("lines in a terminal", () => {
+  it.each([
+    ["one two three", 7, ["one two", "three"]],
+    ["- run `kubectl get pods` now, then look", 20, ["- run", "  `kubectl get pods`", "  now, then look"]],
+    ["파드가 준비될 때까지", 14, ["파드가 준비될", "때까지"]],
+    ["https://example.com/a/long/path", 10, ["https://example.com/a/long/path"]],
+    ["", 10, [""]],
+  ])("%j in %d columns", (line, width, lines) => expect(wrap(line, width)).toEqual(lines));
+  it.each([
+    ["Type `ls`:\n```sh\nls\n```", ["Type ls:", "    ls"]],
+    ["```sh\ncat <<END\na\nEND\n```\n```sh\nls\n```", ["cat <<END", "a", "END", "    ls"]],
+    ["```yaml\nspec:\n  a: 1\n```", ["spec:", "  a: 1"]],
+  ])("%j can be copied from there", (markdown, lines) => {
+    expect(readable(markdown).map((line) => stripVTControlCharacters(written(line)))).toEqual(lines);
+  });
+});
+
+describe("exams", () => {
+  it("help nobody until they are finished, take tasks in any order, and count points", { timeout: 90_000 }, async () => {
+    const script = `
+      mockube lab check; mockube lab hint; mockube lab next
+      kubectl create -n paint -f - <<'POD'
+      {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "painter"}, "spec": {"containers": [
+        {"name": "a", "image": "busybox:1.36", "command": ["sleep", "infinity"], "envFrom": [{"configMapRef": {"name": "colors"}}]}]}}
+POD
+      mockube lab step 6; kubectl create cronjob other --image=busybox --schedule='* * * * *' -n night -- true
+      mockube lab reset; kubectl get cronjobs,pods -A -o name; mockube lab step 9
+      kubectl wait --for=condition=Ready pod/painter -n paint --timeout=60s; mockube lab finish; mockube lab solution | head -3`;
+    const { stdout, stderr } = await mockube(["lab", "start", "exam", "--language", "en", "--state", path.join(folder, "exam"), "--", "sh", "-c", script])
+      .ended;
+    expect(stderr.match(/this is an exam/g)).toHaveLength(2);
+    expect(stderr).toContain("the tasks have the numbers 1 to 8");
+    expect(stdout).toMatch(/1\/8, 45 min[\s\S]*2\/8, 4\d min Settings from outside[\s\S]*6\/8, 4\d min Every night/);
+    // the task that began again is empty, and the work on the other is there
+    expect(stdout).toMatch(/6\/8, 4\d min Every night[^/]*\n(?:mockube[^\n]*\n)?pod\/painter\n/);
+    expect(stdout).toMatch(
+      /✗ 0\/2 {2}A web server[\s\S]*✓ 2\/2 {2}Settings[\s\S]*mockube lab start first-service[\s\S]*not passed: 2 of 20 points in \d+ of 45 minutes/,
+    );
+    expect(stdout).not.toContain("mockube lab start settings");
+  });
+});
+
+describe("commands of a lab", () => {
+  it("are ended at a limit, with all that they have started", async () => {
+    const desk = { folder, env: process.env };
+    // its output is only over when the last one that could write there has gone
+    const cutOff = { stdout: "", stderr: "the command did not end within 0.3 s, and was stopped\n", isCutOff: true };
+    expect(await run("sleep 60 & sleep 60", desk, 300)).toMatchObject(cutOff);
+    const listeners = process.listenerCount("SIGINT");
+    const many = Array.from({ length: 12 }, () => run("true", desk));
+    expect(process.listenerCount("SIGINT")).toBe(listeners + 1);
+    await Promise.all(many);
+    expect(process.listenerCount("SIGINT")).toBe(listeners);
+    expect(await run("echo fine; exit 3", desk)).toEqual({ code: 3, stdout: "fine\n", stderr: "", isCutOff: false });
+  });
+});
+
+describe("what a check gets", () => {
+  it.each<[string, Wish | undefined]>([
+    ["deployment/web -n shop", { type: "deployment", name: "web", namespace: "shop" }],
+    ["pod web-0 --namespace=shop", { type: "pod", name: "web-0", namespace: "shop" }],
+    ["pods -A -l app=web,tier=front", { type: "pods", everywhere: true, labels: "app=web,tier=front" }],
+    ["pods,services", undefined],
+    ["pod web-0 web-1", undefined],
+    ["pods -l 'app in (web)'", undefined],
+    ["pods --field-selector spec.nodeName=a", { type: "pods", fields: "spec.nodeName=a" }],
+    ["pods --sort-by=.metadata.name", undefined],
+  ])("%s is asked for without kubectl where that is as good", (text, wish) => {
+    expect(wishOf(text)).toEqual(wish);
+  });
+  it("is also what the cluster is asked about when the check fails", async () => {
+    const asked: string[] = [];
+    const ask = async (_: string, route: string) => ({ code: 200, body: { text: String(asked.push(route)), reasons: [] } });
+    const session = { api: { namespace: "mine", ask }, progress: { language: "ko" } } as unknown as LabSession;
+    for (const got of ["deployment/client -n shop", "pod web-0", "pods"]) await whyOf(session, { check: { name: "ready", get: got }, found: "" });
+    expect(asked).toEqual(["deployment%2Fclient&namespace=shop", "pod%2Fweb-0&namespace=mine"].map((one) => `/mockube/why?object=${one}&language=ko`));
+  });
+  it("is looked at again only while something happens in the cluster", async () => {
+    const revisions = ["1", "2", "3"];
+    const ask = async (_: string, route: string) => {
+      if (!route.endsWith("?limit=1")) return { code: 404, body: { message: "not there" } };
+      return { code: 200, body: { metadata: { resourceVersion: revisions.length > 1 ? revisions.shift() : revisions[0] } } };
+    };
+    const place = { api: { namespace: "default", ask }, desk: { folder, env: {} } } as unknown as LabSession;
+    const step = { checks: [{ name: "ready", get: "pod/web", holds: "true" }], solution: "" };
+    expect(await failuresOf(step, place, 600_000, 0)).toHaveLength(1);
+    expect(revisions).toEqual(["3"]);
+  });
+  it("is what kubectl would print", { timeout: 60_000 }, async () => {
+    const cluster = await startCluster({ kubeconfig: path.join(folder, "get"), environment: "kind" });
+    try {
+      const api = await connect(path.join(folder, "get"));
+      const desk = { folder, env: { ...process.env, KUBECONFIG: path.join(folder, "get") } };
+      for (const what of [
+        "ns/default",
+        "sc",
+        "Nodes -l kubernetes.io/os=linux",
+        "cm -A",
+        "svc kubernetes",
+        "deploy",
+        "ns --field-selector=metadata.name=default",
+      ]) {
+        const { stdout } = await run(`kubectl get ${what} -o json`, desk);
+        const { kind, metadata, ...printed } = JSON.parse(stdout);
+        expect(await get(api, what)).toMatchObject({ object: printed.items ? { items: printed.items } : { kind, metadata, ...printed } });
+      }
+      const { stderr } = await run("kubectl get deploy web", desk);
+      expect(await get(api, "deploy web")).toEqual({ error: stderr.trim() });
+      expect(await get(api, "nothing/web")).toBeUndefined();
+    } finally {
+      await cluster.stop();
+    }
+  });
+});
+
+describe("labs of others", () => {
+  it("begin with one that works", { timeout: 60_000 }, async () => {
+    const own = path.join(folder, "mine");
+    expect((await mockube(["lab", "new", own]).ended).code).toBe(0);
+    expect(await playLab(await readLab(own))).toEqual([]);
+    expect((await mockube(["lab", "new", own]).ended).stderr).toBe(`mockube: ${own} is there already\n`);
+  });
+  it("are told what is wrong with them, all at once", async () => {
+    const own = path.join(folder, "own");
+    mkdirSync(own);
+    writeFileSync(
+      path.join(own, "lab.yaml"),
+      "level: easy\nminutes: 5\nsteps:\n- checks:\n  - name: a\n    get: pod/a\n  - name: b\n    run: date\n    get: pod/b\n  hint: x\n  solution: 'true'\n",
+    );
+    await expect(readLab(own)).rejects.toThrow(
+      /level is one of beginner.*\n.*steps\[0\]\.hint is not known.*\n.*holds is missing\n.*either get, with holds, or run, with prints\n.*there is no en\.md/,
+    );
+  });
+  it("fail where a check proves nothing, or the solution does not solve it", { timeout: 60_000 }, async () => {
+    const own = path.join(folder, "bad");
+    cpSync(path.join(LABS, "volumes"), own, { recursive: true });
+    const name = path.join(own, "lab.yaml");
+    const once = readFileSync(name, "utf8").split("\n- solution")[0];
+    writeFileSync(
+      name,
+      once.replace(
+        'name: running\n    get: pod/writer\n    holds: object.status.phase == "Running"',
+        'name: running\n    get: pod/writer\n    holds: object.status.phase == "Gone"',
+      ),
+    );
+    for (const language of LANGUAGES) {
+      const words = path.join(own, `${language}.md`);
+      writeFileSync(
+        words,
+        readFileSync(words, "utf8")
+          .split(/\n(?=## )/)
+          .slice(0, 2)
+          .join("\n"),
+      );
+    }
+    const wrong = await playLab(await readLab(own), { patienceMs: 2000 });
+    expect(wrong).toEqual(['bad, step 1: the check "running" fails after the solution']);
+  });
+  it("fail where a check accepts what is wrong, or refuses what is right", { timeout: 60_000 }, async () => {
+    const own = path.join(folder, "tried");
+    mkdirSync(own);
+    const create = (count: number): string => `kubectl create configmap web --from-literal=count=${count}`;
+    const lab = (holds: string): string =>
+      JSON.stringify({
+        level: "beginner",
+        minutes: 1,
+        steps: [{ checks: [{ name: "count", get: "configmap/web", holds }], solution: create(2), also: [create(3)], wrong: [create(1), "true"] }],
+      });
+    writeFileSync(path.join(own, "en.md"), "# A\n## One\n### Why\nBecause.\n### Missing: count\nm\n");
+    writeFileSync(path.join(own, "lab.yaml"), lab("int(object.data.count) > 1"));
+    expect(await playLab(await readLab(own), { patienceMs: 2000 })).toEqual([]);
+    writeFileSync(path.join(own, "lab.yaml"), lab("int(object.data.count) < 3"));
+    expect(await playLab(await readLab(own), { patienceMs: 2000 })).toEqual([
+      `tried, step 1: its checks accept what is wrong: ${create(1)}`,
+      `tried, step 1: it refuses what is right (count): ${create(3)}`,
+    ]);
+  });
+  it.each([
+    ["object.items.size() == 2", { items: [1, 2] }, true],
+    ["object.status.ready == 2", {}, "no such key: status"],
+  ])("%s of %j is %s", (expression, object, wanted) => {
+    expect(holds(expression, object)).toBe(wanted);
+  });
+  it("have words in Markdown, whose code may hold what looks like a heading", () => {
+    const words = wordsOf("# A\nintro\n## One\ntext\n```sh\n# comment\n```\n### More\nof it\n### Hint\nh\n### Missing: x\nm\n");
+    expect(words).toMatchObject({
+      title: "A",
+      intro: "intro",
+      steps: [{ title: "One", text: "text\n```sh\n# comment\n```\n\n### More\n\nof it", hints: ["h"] }],
+    });
+    expect(words.steps[0].missing.get("x")).toBe("m");
+  });
+});

@@ -1,0 +1,134 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { beforeAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { read } from "../repository/files.js";
+import { buildOnce } from "../support/build.js";
+import { project, release, shell, surroundings, works } from "./packages.js";
+
+interface Step {
+  readonly uses?: string;
+  readonly run?: string;
+}
+const { jobs } = parse(read("examples/github-actions/mockube.yml")) as { jobs: Record<string, { steps: readonly Step[] }> };
+
+const REPOSITORY = "https://git.example.com/shop/mockube";
+const MODULE = "git.example.com/shop/mockube/languages/go";
+const SHOP = `
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: shop }
+spec:
+  selector: { matchLabels: { app: shop } }
+  template:
+    metadata: { labels: { app: shop } }
+    spec: { containers: [{ name: shop, image: "nginx:1.27" }] }
+`;
+const IN_PYTHON = `
+def test_the_shop_opens(cluster):
+    cluster.apply("manifests")
+    cluster.wait("deployment/shop", "ready")
+`;
+const IN_GO = `package shop
+
+import (
+	"testing"
+
+	mockube "${MODULE}"
+)
+
+func TestTheShopOpens(t *testing.T) {
+	cluster := mockube.Fork(t)
+	cluster.Apply("manifests")
+	cluster.Wait("deployment/shop", "ready")
+}
+`;
+
+let packages: string;
+let told: string;
+beforeAll(() => {
+  packages = project({});
+  told = release(packages, REPOSITORY);
+});
+
+/** Somebody's project, with the packages beside it. */
+function shop(files: Readonly<Record<string, string>> = {}): string {
+  const folder = project({ "manifests/shop.yaml": SHOP, ...files });
+  symlinkSync(packages, path.join(folder, "packages"));
+  return folder;
+}
+
+/** A virtual environment with pytest and no mockube: the machine's packages show through. Making it with a pip of its own takes longer than all else here. */
+function withPython(folder: string): NodeJS.ProcessEnv {
+  const env = surroundings();
+  shell("python3 -m venv --without-pip --system-site-packages venv", folder, env);
+  const bin = path.join(folder, "venv/bin");
+  for (const name of ["pip", "pytest"]) {
+    writeFileSync(path.join(bin, name), `#!/bin/sh\nexec "${bin}/python" -m ${name} "$@"\n`);
+    chmodSync(path.join(bin, name), 0o755);
+  }
+  return { ...env, PATH: `${bin}:${env.PATH}` };
+}
+
+// npm unpacks and packs, and the machine may have other work
+describe("one line for each kind of user, outside the repository", { timeout: 120_000 }, () => {
+  // .ci/install.mjs tries git URLs: npm packs those once more, which takes longer than all else here
+  it("Node: npm install, and npx mockube up", async () => {
+    const folder = shop({ "package.json": "{}" });
+    shell("npm install -D ./packages/mockube-*.tgz", folder, surroundings());
+    expect(JSON.parse(readFileSync(path.join(folder, "package.json"), "utf8"))).toHaveProperty("devDependencies.mockube");
+    const args = ["mockube", "up", "--memory", "--no-page", "--port", "0", "--dns-port", "0", "--kubeconfig", "kubeconfig"];
+    // a group, as in a terminal: Ctrl-C reaches all of it
+    const child = spawn("npx", args, { cwd: folder, env: surroundings(), detached: true, stdio: ["ignore", "pipe", "ignore"] });
+    const ended = once(child, "exit");
+    let said = "";
+    for await (const text of child.stdout.setEncoding("utf8")) {
+      said += text;
+      if (!said.includes("export KUBECONFIG=")) continue;
+      expect(shell("kubectl --kubeconfig kubeconfig get nodes -o name", folder, surroundings())).toContain("node/node-0");
+      process.kill(-(child.pid as number), "SIGINT");
+      break;
+    }
+    await ended;
+    expect(said).toContain("mockube is ready");
+  });
+
+  // the machine may have neither Python nor Go: .ci/run says which languages were tried
+  const hasPython = works("python3", "-c", "import pip, pytest, venv");
+  it.each(Object.keys(jobs).filter((job) => job !== "python" || hasPython))("GitHub Actions: the steps of the job %s", (job) => {
+    const folder = shop(job === "python" ? { "test_shop.py": IN_PYTHON } : {});
+    const env = job === "python" ? withPython(folder) : surroundings();
+    const said = jobs[job].steps.flatMap(({ run }) => (run ? [shell(run, folder, env)] : []));
+    expect(said.at(-1)).toMatch(/deployment.apps\/shop condition met|1 passed/);
+  });
+  it("GitHub Actions: names the version of each action", () => {
+    const uses = Object.values(jobs).flatMap(({ steps }) => steps.flatMap((step) => step.uses ?? []));
+    expect(uses.filter((action) => !/^actions\/[\w-]+@v\d+$/.test(action))).toEqual([]);
+  });
+
+  if (works("go", "version"))
+    it("Go: go get", () => {
+      const folder = shop({ "shop_test.go": IN_GO, "go.mod": "module example.com/shop\n\ngo 1.22\n" });
+      const modules = { GOPROXY: `file://${packages}/go`, GOMODCACHE: path.join(folder, "cache") };
+      const env = { ...surroundings(), ...modules, MOCKUBE_COMMAND: path.join(buildOnce(), "bin/mockube") };
+      shell(`go get ${MODULE}`, folder, env);
+      shell("go test ./...", folder, env);
+    });
+});
+
+describe("the release", { timeout: 120_000 }, () => {
+  it("is the same each time, and has checksums", () => {
+    const again = project({});
+    release(again, REPOSITORY);
+    const sums = readFileSync(path.join(packages, "SHA256SUMS"), "utf8");
+    expect(readFileSync(path.join(again, "SHA256SUMS"), "utf8")).toBe(sums);
+    expect(shell("sha256sum --check --strict --quiet SHA256SUMS", packages, process.env)).toBe("");
+    expect(sums.match(/\S+\.(tgz|whl|zip)$/gm)).toHaveLength(3);
+  });
+  it("says for each package how to publish it", () => {
+    const commands = told.split("\n").filter((line) => line.startsWith("  "));
+    expect(commands.map((command) => command.trim().split(" /")[0])).toEqual(["npm publish", "python3 -m twine upload", "git --git-dir"]);
+  });
+});

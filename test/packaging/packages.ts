@@ -1,0 +1,66 @@
+/** Packages as people get them, and places outside the repository to try them in. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { ROOT } from "../repository/files.js";
+import { buildOnce } from "../support/build.js";
+
+/** Makes all packages of the tree as it is. `repository`: where people would find it. Returns what is said about them. */
+export const release = (out: string, repository: string): string =>
+  execFileSync(process.execPath, [path.join(ROOT, "scripts/release.mjs"), "--out", out, "--repository", repository, "--dist", path.join(buildOnce(), "dist")], {
+    encoding: "utf8",
+  });
+
+/** A folder with the same programs, except mockube. `npm link` puts it next to node and npm, so the folder cannot just be left off the PATH. */
+function withoutMockube(folder: string): string {
+  if (!existsSync(path.join(folder, "mockube"))) return folder;
+  const mirror = project({});
+  for (const name of readdirSync(folder)) if (name !== "mockube") symlinkSync(path.resolve(folder, name), path.join(mirror, name));
+  return mirror;
+}
+
+/** The machine as it is, without a mockube and without what `npm test` says to its children. Nothing is downloaded. */
+export function surroundings(): NodeJS.ProcessEnv {
+  const { PATH = "", ...env } = process.env;
+  const others = Object.entries(env).filter(([name]) => !/^(npm_|MOCKUBE_|KUBECONFIG$|INIT_CWD$|NODE_)/i.test(name));
+  return {
+    ...Object.fromEntries(others),
+    PATH: PATH.split(path.delimiter).map(withoutMockube).join(path.delimiter),
+    // npm takes FOLDER/FILE for a repository of GitHub, and would ask there: only ./FOLDER/FILE is a file
+    GIT_ALLOW_PROTOCOL: "file",
+    npm_config_offline: "true",
+    // npm would read what it knows of optional packages, and compare their thousands of versions
+    npm_config_cache: project({}),
+    npm_config_omit: "optional",
+    npm_config_update_notifier: "false",
+    PIP_NO_INDEX: "1",
+    // in pip's words: no search for conflicts among all packages of the machine
+    PIP_NO_WARN_CONFLICTS: "0",
+    PYTHONDONTWRITEBYTECODE: "1",
+    GOPROXY: "off",
+    GOSUMDB: "off",
+    GOFLAGS: "-modcacherw",
+  };
+}
+
+/** An empty folder with these files, which goes when the process ends. */
+export function project(files: Readonly<Record<string, string>>): string {
+  const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-ships-"));
+  process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
+    writeFileSync(path.join(folder, name), text);
+  }
+  return folder;
+}
+
+/** What a command says. Throws when it fails, with all that it has said. */
+export function shell(command: string, cwd: string, env: NodeJS.ProcessEnv): string {
+  const { status, stdout, stderr } = spawnSync("bash", ["-eo", "pipefail", "-c", command], { cwd, env, encoding: "utf8" });
+  if (status !== 0) throw new Error(`${command}\n${stdout}${stderr}`);
+  return stdout;
+}
+
+/** Whether a machine can try a language at all. */
+export const works = (command: string, ...args: string[]): boolean => spawnSync(command, args, { stdio: "ignore" }).status === 0;

@@ -1,0 +1,135 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { pathToFileURL } from "node:url";
+import { afterAll, beforeEach, describe, expect, it } from "vitest";
+import { isNodeTooOld, unsupportedNodeMessage } from "../../cluster/options/node-version.js";
+import { projectFiles, ROOT, read } from "./files.js";
+
+const { isCurrent, MADE_OF, stamp } = await import(pathToFileURL(path.join(ROOT, "scripts/current.mjs")).href);
+
+interface Lock {
+  readonly packages: Readonly<
+    Record<
+      string,
+      { readonly engines?: { readonly node?: string }; readonly optional?: boolean; readonly resolved?: string; readonly hasInstallScript?: boolean }
+    >
+  >;
+}
+const { packages } = JSON.parse(read("package-lock.json")) as Lock;
+const manifest = JSON.parse(read("package.json"));
+
+const numbers = (version: string): number[] => version.split(".").map((part) => (/^\d+$/.test(part) ? Number(part) : 0));
+const compare = (a: number[], b: number[]): number => a.map((part, i) => part - (b[i] ?? 0)).find((difference) => difference !== 0) ?? 0;
+
+/** Whether a version is in a range, as far as the ranges of `engines` go. */
+function fits(version: string, range: string): boolean {
+  const own = numbers(version);
+  return range.split("||").some((part) =>
+    part
+      .replace(/([<>=^~])\s+/g, "$1")
+      .trim()
+      .split(/\s+/)
+      .every((one) => {
+        const [, operator = "", wanted = ""] = /^([<>=^~]*)(.*)$/.exec(one) ?? [];
+        const order = compare(own, numbers(wanted));
+        if (wanted === "*" || wanted === "") return true;
+        if (operator === ">=") return order >= 0;
+        if (operator === "<") return order < 0;
+        if (operator === "^") return order >= 0 && own[0] === numbers(wanted)[0];
+        if (operator === "" && /^\d+(\.[x*])*$/.test(wanted)) return own[0] === Number.parseInt(wanted, 10);
+        throw new Error(`${range} is a range that this test does not know`);
+      }),
+  );
+}
+
+describe("presubmit: what npm installs", () => {
+  it("runs on every Node that the README names", () => {
+    const named = /^Needs Node (.+?) and newer\./m.exec(read("README.md"))?.[1] ?? "";
+    // the first of each line: `20 (from 20.19), 22 (from 22.13), or 24`
+    const first = named.match(/\d+\.\d+|\d+$/g) ?? [];
+    const versions = first.map((version) => [...version.split("."), "0", "0"].slice(0, 3).join("."));
+    expect(versions.length).toBeGreaterThan(2);
+    for (const version of versions) {
+      // npm leaves optional packages out where they do not fit
+      const tooNew = Object.entries(packages).filter(([, { engines, optional }]) => engines?.node && !optional && !fits(version, engines.node));
+      expect(tooNew.map(([name, { engines }]) => `${name} wants ${engines?.node}, not ${version}`)).toEqual([]);
+    }
+  });
+
+  it("names the same versions of Node in the README, in `engines` and in the error message", () => {
+    expect(unsupportedNodeMessage("18.20.5")).toBe(
+      `mockube requires ${/^Needs (Node .+? and newer)\./m.exec(read("README.md"))?.[1]}, but this is Node 18.20.5`,
+    );
+    for (const version of ["18.20.5", "20.18.3", "20.19.0", "21.7.3", "22.12.0", "22.13.0", "23.11.0", "24.0.0", "26.1.0"]) {
+      expect(unsupportedNodeMessage(version) === undefined, version).toBe(fits(version, manifest.engines.node));
+      expect(isNodeTooOld(version), version).toBe(version === "18.20.5");
+    }
+  });
+
+  it("names no registry", () => {
+    expect(Object.entries(packages).filter(([, { resolved }]) => resolved?.includes("://"))).toEqual([]);
+  });
+
+  it("comes ready-made: no package compiles anything, or downloads it from elsewhere", () => {
+    const withScripts = Object.entries(packages).flatMap(([name, { hasInstallScript }]) => (hasInstallScript ? [name.replace(/.*node_modules\//, "")] : []));
+    // esbuild puts its binary in place, and protobufjs looks at version numbers
+    expect(withScripts.filter((name) => !["esbuild", "protobufjs"].includes(name))).toEqual([]);
+    expect(withScripts.filter((name) => !(name in manifest.allowScripts))).toEqual([]);
+  });
+
+  it("is not built in the clone that npm makes of a git dependency: it is when that is packed", () => {
+    const { npm_package_resolved: _, ...env } = process.env;
+    const { status, stdout, stderr } = spawnSync(process.execPath, ["scripts/prepare.mjs"], {
+      cwd: ROOT,
+      encoding: "utf8",
+      env: { ...env, _PACOTE_NO_PREPARE_: "git+file:///x" },
+    });
+    expect({ status, stdout, stderr }).toEqual({ status: 0, stdout: "", stderr: "" });
+  });
+});
+
+describe("presubmit: what is built is not built again", () => {
+  const folder = mkdtempSync(path.join(tmpdir(), "mockube-current-"));
+  const at = (name: string, seconds: number): void => utimesSync(path.join(folder, name), seconds, seconds);
+  beforeEach(() => {
+    rmSync(folder, { recursive: true, force: true });
+    for (const name of ["dist", "cli/lab", "test"]) mkdirSync(path.join(folder, name), { recursive: true });
+    for (const name of ["cli/lab/a.ts", "test/a.ts", "package.json"]) writeFileSync(path.join(folder, name), "");
+    stamp(path.join(folder, "dist"));
+    for (const name of ["cli/lab/a.ts", "cli/lab", "cli", "package.json"]) at(name, 1000);
+    at("dist/node-version", 2000);
+  });
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  it("as long as its sources are older, and Node is the same", () => {
+    expect(isCurrent(folder)).toBe(true);
+    writeFileSync(path.join(folder, "dist/node-version"), "v1.0.0");
+    expect(isCurrent(folder)).toBe(false);
+  });
+  it.each(["cli/lab/a.ts", "cli/lab", "package.json"])("but when %s has changed", (name) => {
+    at(name, 3000);
+    expect(isCurrent(folder)).toBe(false);
+  });
+  it("also when somebody has saved an example beside them", () => {
+    for (const name of ["shop.yaml", "web.test.js", "kubeconfig", "cluster"]) writeFileSync(path.join(folder, `my-${name}`), "");
+    expect(isCurrent(folder)).toBe(true);
+  });
+  it("knows all sources", () => {
+    const folders = new Set(projectFiles().flatMap((file) => (file.endsWith(".ts") && file.includes("/") ? [file.split("/")[0]] : [])));
+    expect([...folders].filter((name) => !MADE_OF.includes(name)).sort()).toEqual(["examples", "test"]);
+  });
+  it("but when nothing is there yet", () => {
+    rmSync(path.join(folder, "dist"), { recursive: true });
+    expect(isCurrent(folder)).toBe(false);
+  });
+});
+
+describe("presubmit: the image", () => {
+  it("is given all that the build begins with", () => {
+    const left = read(".dockerignore").split("\n").filter(Boolean);
+    const entries = [...read("scripts/build.mjs").matchAll(/: "([\w/]+\.ts)"/g)].map(([, file]) => file ?? "");
+    expect(entries.length).toBeGreaterThan(3);
+    expect(entries.filter((file) => left.some((folder) => file.startsWith(`${folder}/`)))).toEqual([]);
+  });
+});

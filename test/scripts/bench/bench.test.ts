@@ -1,0 +1,133 @@
+import { execFile } from "node:child_process";
+import { mkdtemp, rm } from "node:fs/promises";
+import os from "node:os";
+import path from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { MEASUREMENTS } from "../../../scripts/bench/run.js";
+import type { BenchReport } from "../../../scripts/bench/types.js";
+import { type Built, buildPackage, Server } from "../../support/built.js";
+import { hasTool } from "../../support/tools.js";
+
+const exec = promisify(execFile);
+
+describe("bench", () => {
+  let built: Built;
+  let main: string;
+  /** What every API server can be measured by has one in common here: to start one for each takes longer than all of them. */
+  let server: Server;
+  let target: string;
+  beforeAll(async () => {
+    built = buildPackage();
+    main = path.join(path.dirname(built.cli), "../bench/main.js");
+    const state = await mkdtemp(path.join(os.tmpdir(), "mockube-bench-test-"));
+    target = path.join(state, "kubeconfig");
+    server = new Server(built, state);
+    (await server.ready()).close();
+  });
+  afterAll(async () => {
+    await server.child.kill();
+    await rm(server.state, { recursive: true, force: true });
+  });
+
+  const bench = async (...flags: string[]): Promise<BenchReport> =>
+    JSON.parse((await exec(process.execPath, [main, "--runs", "1", "--scale", "0.002", "--json", "-", ...flags])).stdout) as BenchReport;
+  const wellFormed = (report: BenchReport): void => {
+    for (const figure of report.figures) {
+      expect(figure, figure.note).toEqual(expect.objectContaining({ name: expect.any(String), value: expect.any(Number) }));
+      // a difference of two times can be below 0 where each was measured once
+      for (const value of figure.runs ?? [figure.value]) expect(value).toBeGreaterThan(0);
+      expect(["ms", "/s", "MB", "%"]).toContain(figure.unit);
+    }
+  };
+
+  const onTarget = (only: readonly string[], ...flags: string[]): Promise<BenchReport> =>
+    bench("--target", target, "--pid", String(server.child.pid), "--only", only.join(), ...flags);
+
+  const BESIDE_CEILING = ["memory", "cold", "requests"];
+  const SHARED = [
+    "corrected",
+    "ordered",
+    "parallel",
+    "many",
+    "growing",
+    "gone",
+    "policies",
+    "watch",
+    "idle",
+    "definitions",
+    "custom",
+    "exec",
+    "logs",
+    "network",
+  ];
+  const own = MEASUREMENTS.map(({ name }) => name).filter((name) => ![...BESIDE_CEILING, ...SHARED, "page"].includes(name));
+
+  it("measures mockube, beside the ceiling", async () => {
+    const report = await bench("--only", own.join(), "--pods", "40");
+    wellFormed(report);
+    expect(report.settings).toEqual({ runs: 1, scale: 0.002, workers: 16, minutes: 1, pods: [40] });
+    const beside = await onTarget(BESIDE_CEILING);
+    wellFormed(beside);
+    const figures = [...report.figures, ...beside.figures];
+    const names = figures.map((f) => f.name).join("\n");
+    for (const word of [
+      "cold start",
+      "memory, idle",
+      "first 10 requests",
+      "create",
+      "get",
+      "list",
+      "patch",
+      "apply",
+      "delete",
+      "opened again",
+      "memory after a long day",
+      "state folder after a long day",
+      "40 pods on 2 nodes",
+      "started again, until it rests",
+      "fork to the first answer",
+      "Vitest",
+      "learners",
+    ])
+      expect(names).toContain(word);
+    expect(figures.filter((f) => f.ceiling !== undefined).length).toBeGreaterThanOrEqual(7);
+  }, 300_000);
+
+  it.runIf(hasTool("chromium"))(
+    "measures the page",
+    async () => {
+      const report = await onTarget(["page"]);
+      wellFormed(report);
+      expect(report.figures.map((f) => f.name)).toContain("first picture of the page");
+    },
+    300_000,
+  );
+
+  it("measures any API server that a kubeconfig names", async () => {
+    const report = await onTarget(SHARED, "--no-ceiling");
+    wellFormed(report);
+    expect(report.target).toBe(target);
+    const names = report.figures.map((f) => f.name).join("\n");
+    for (const word of [
+      "corrected manifest",
+      "OrderedReady",
+      "Parallel",
+      "memory with",
+      "over 1 sets",
+      "cost of a pod",
+      "Deployments came and went",
+      "watch",
+      "idle watches",
+      "definitions to served",
+      "custom objects",
+      "exec",
+    ])
+      expect(names).toContain(word);
+    expect(report.figures.some((f) => f.ceiling !== undefined)).toBe(false);
+  }, 300_000);
+
+  it("refuses measurements that do not exist", async () => {
+    await expect(exec(process.execPath, [main, "--only", "nothing"])).rejects.toThrow(MEASUREMENTS.map((m) => m.name).join(", "));
+  });
+});

@@ -1,0 +1,50 @@
+import tls, { type TLSSocket } from "node:tls";
+import { describe, expect, it } from "vitest";
+import { contextFor } from "../../support/http.js";
+import { config, HOME, wired } from "./support.js";
+
+const server = wired();
+
+/** A connection that has asked for something. `session`: that of an earlier one, as most clients keep it. */
+function asking(path: string, session?: Buffer): TLSSocket {
+  const { url, ca, token } = server.cluster;
+  const socket = tls.connect({ host: "127.0.0.1", port: Number(new URL(url).port), secureContext: contextFor(ca), session });
+  socket.write(`GET ${path} HTTP/1.1\r\nHost: test\r\nAuthorization: Bearer ${token}\r\n\r\n`);
+  return socket;
+}
+
+describe("a bad day", () => {
+  it("2,000 clients that come at once are all answered", async () => {
+    const codeOf = (session?: Buffer) =>
+      new Promise<{ code: string; session?: Buffer }>((resolve, reject) => {
+        const socket = asking(HOME, session);
+        let next: Buffer | undefined;
+        socket.on("session", (one) => {
+          next = one;
+        });
+        socket.on("error", reject);
+        socket.once("data", (data) => {
+          socket.destroy();
+          resolve({ code: data.toString("latin1", 9, 12), session: next });
+        });
+      });
+    const { session } = await codeOf();
+    const answers = await Promise.all(Array.from({ length: 2000 }, () => codeOf(session)));
+    expect(answers.filter(({ code }) => code !== "200")).toEqual([]);
+  }, 180_000);
+
+  it("a client that watches but does not read loses its watch; others miss nothing", async () => {
+    const { metadata } = (await server.ask("get", `${HOME}/configmaps`)).body;
+    const watch = `${HOME}/configmaps?watch=true&resourceVersion=${metadata.resourceVersion}`;
+    const silent = asking(watch).pause();
+    const names = Array.from({ length: 32 }, (_, i) => `large-${i}`);
+    const reading = server.api.watch(watch, (events) => events.length === names.length, 50_000);
+    const text = "x".repeat(900_000);
+    for (const name of names) await server.api.ask("POST", `${HOME}/configmaps`, { body: config(name, { text }) });
+    expect((await reading).map(({ object }) => object.metadata.name)).toEqual(names);
+    // what had been sent before can still be read; then comes the last chunk
+    silent.resume();
+    await new Promise<void>((resolve) => silent.on("data", (data) => data.subarray(-5).toString() === "0\r\n\r\n" && resolve()));
+    silent.destroy();
+  });
+});

@@ -1,0 +1,329 @@
+import { afterEach, describe, expect, it } from "vitest";
+import type { AuditEvent, Fault, FaultOptions } from "../../../cluster/index.js";
+import { until } from "../../support/cluster.js";
+import { config, failure, HOME, MERGE, type Method, type More, wired } from "./support.js";
+
+const events: AuditEvent[] = [];
+const server = wired({ controllers: false, seed: 20, audit: { onEvent: (event) => void events.push(event) } });
+const { ask, get200, make } = server;
+
+const added: Fault[] = [];
+const fault = (options: FaultOptions): Fault => {
+  const one = server.cluster.fault(options);
+  added.push(one);
+  return one;
+};
+afterEach(async () => {
+  for (const one of added.splice(0)) await one.end();
+  events.length = 0;
+});
+
+const code = async (method: Method, path: string, more?: More): Promise<number | string> => {
+  try {
+    return (await ask(method, path, more)).code;
+  } catch (error) {
+    return (error as { code: string }).code;
+  }
+};
+const patch = { body: { data: { a: "b" } }, type: MERGE };
+
+describe("faults: errors in the words of kube-apiserver", () => {
+  it.each([
+    [401, "get", failure(401, "Unauthorized", "Unauthorized"), undefined],
+    [404, "get", failure(404, "NotFound", 'configmaps "seen" not found', { name: "seen", kind: "configmaps" }), undefined],
+    [
+      409,
+      "patch",
+      failure(
+        409,
+        "Conflict",
+        'Operation cannot be fulfilled on configmaps "seen": the object has been modified; please apply your changes to the latest version and try again',
+        { name: "seen", kind: "configmaps" },
+      ),
+      undefined,
+    ],
+    [500, "get", failure(500, undefined, "etcdserver: request timed out"), undefined],
+    [503, "get", failure(503, "ServiceUnavailable", "apiserver is shutting down"), "1"],
+    [504, "get", failure(504, "Timeout", "Timeout: request did not complete within requested timeout - context deadline exceeded", {}), undefined],
+  ] as const)("%i", async (error, method, status, retryAfter) => {
+    fault({ resource: "configmaps", name: "seen", error });
+    const { code, body, headers } = await ask(method, `${HOME}/configmaps/seen`, method === "patch" ? patch : {});
+    expect([code, body, headers["retry-after"]]).toEqual([error, status, retryAfter]);
+  });
+
+  it("429 is text, as priority and fairness writes it", async () => {
+    fault({ resource: "configmaps", error: 429, retryAfter: 7 });
+    const { code, text, headers } = await ask("get", `${HOME}/configmaps`);
+    expect([code, text, headers["retry-after"], headers["content-type"]]).toEqual([
+      429,
+      "Too many requests, please try again later.\n",
+      "7",
+      "text/plain; charset=utf-8",
+    ]);
+  });
+
+  it("words of one's own", async () => {
+    fault({ resource: "configmaps", error: 403, message: "not today", retryAfter: 2 });
+    const { body, headers } = await ask("get", `${HOME}/configmaps/x`);
+    expect([body, headers["retry-after"]]).toEqual([failure(403, "Forbidden", "not today", { retryAfterSeconds: 2 }), "2"]);
+  });
+});
+
+describe("faults: which requests they hit", () => {
+  const rows: readonly [FaultOptions, Method, string, boolean][] = [
+    [{ error: 500 }, "get", `${HOME}/pods`, true],
+    [{ error: 500 }, "get", "/version", false],
+    [{ error: 500, verb: "list" }, "get", `${HOME}/pods`, true],
+    [{ error: 500, verb: "get" }, "get", `${HOME}/pods`, false],
+    [{ error: 500, verb: ["get", "list"] }, "get", `${HOME}/pods`, true],
+    [{ error: 500, resource: "pods" }, "get", `${HOME}/pods/x/status`, true],
+    [{ error: 500, resource: "pods", subresource: "" }, "get", `${HOME}/pods/x/status`, false],
+    [{ error: 500, resource: "pods/status" }, "get", `${HOME}/pods/x/status`, true],
+    [{ error: 500, resource: "pods/status" }, "get", `${HOME}/pods`, false],
+    [{ error: 500, resource: "deployments.apps" }, "get", "/apis/apps/v1/deployments", true],
+    [{ error: 500, resource: "deployments.example.org" }, "get", "/apis/apps/v1/deployments", false],
+    [{ error: 500, namespace: "default" }, "get", `${HOME}/pods`, true],
+    [{ error: 500, namespace: "default" }, "get", "/api/v1/namespaces/other/pods", false],
+    [{ error: 500, name: "kube-*" }, "get", "/api/v1/namespaces/kube-system", true],
+    [{ error: 500, name: "kube-*" }, "get", "/api/v1/namespaces/default", false],
+    [{ error: 500, user: "nobody" }, "get", `${HOME}/pods`, false],
+    [{ error: 500, chance: 0 }, "get", `${HOME}/pods`, false],
+    [{ error: 409 }, "get", `${HOME}/pods`, false],
+  ];
+  it.each(rows)("%j %s %s: %s", async (options, method, path, hits) => {
+    const one = fault(options);
+    const answered = await code(method, path);
+    expect([answered === 500, one.hits]).toEqual([hits, hits ? 1 : 0]);
+  });
+
+  it("the user counts for whom somebody speaks", async () => {
+    fault({ user: "system:serviceaccount:shop:*", error: 500 });
+    const as = (user: string): More => ({ headers: { "impersonate-user": user, "impersonate-group": "system:masters" } });
+    expect([await code("get", `${HOME}/pods`, as("system:serviceaccount:shop:web")), await code("get", `${HOME}/pods`, as("jane"))]).toEqual([500, 200]);
+  });
+
+  it("who creates an object names it in the body", async () => {
+    fault({ verb: "create", name: "chosen", error: 409 });
+    const create = (name: string) => ask("post", `${HOME}/configmaps`, { body: config(name) });
+    expect([(await create("chosen")).body.message, (await create("another")).code]).toEqual(['configmaps "chosen" already exists', 201]);
+    expect(events.map(({ objectRef }) => objectRef?.name)).toEqual(["chosen", "another"]);
+  });
+
+  it("some are left alone first, then so many are hit; after that, the next fault counts", async () => {
+    fault({ resource: "pods", error: 500, skip: 1, times: 2 });
+    fault({ resource: "pods", error: 503, skip: 1, times: 1 });
+    const seen: unknown[] = [];
+    for (let i = 0; i < 6; i++) seen.push(await code("get", `${HOME}/pods`));
+    expect(seen).toEqual([200, 500, 500, 503, 200, 200]);
+  });
+
+  it("chance follows the seed", async () => {
+    const one = fault({ resource: "pods", error: 500, chance: 0.5 });
+    for (let i = 0; i < 40; i++) await code("get", `${HOME}/pods`);
+    expect(one.hits).toBeGreaterThan(10);
+    expect(one.hits).toBeLessThan(30);
+  });
+
+  it("the audit log says so", async () => {
+    fault({ resource: "pods", error: 500 });
+    await code("get", `${HOME}/pods`);
+    expect(events.map(({ annotations }) => annotations?.["mockube.dev/fault"])).toEqual([expect.stringMatching(/^fault-\d+: error 500$/)]);
+  });
+});
+
+describe("faults: what is stored, and answered otherwise", () => {
+  it("a write is stored, and its client hears of a timeout", async () => {
+    const one = fault({ verb: "create", resource: "configmaps", error: 504, committed: true, times: 1 });
+    const create = () => code("post", `${HOME}/configmaps`, { body: config("late") });
+    expect([await create(), await create(), one.hits]).toEqual([504, 409, 1]);
+    expect((await get200(`${HOME}/configmaps/late`)).metadata.name).toBe("late");
+    expect(events[0]?.annotations?.["mockube.dev/fault"]).toMatch(/: error 504, committed$/);
+  });
+
+  it("who is refused anyway hears why, and the fault waits for the next", async () => {
+    const one = fault({ resource: "configmaps", error: 504, committed: true, times: 1 });
+    expect([await code("post", `${HOME}/configmaps`, { body: config("BAD") }), one.hits]).toEqual([422, 0]);
+    expect([await code("post", `${HOME}/configmaps`, { body: config("good") }), one.hits]).toEqual([504, 1]);
+  });
+
+  it("connections are reset before and after the write", async () => {
+    fault({ verb: "create", resource: "configmaps", reset: true, times: 1 });
+    fault({ verb: "create", resource: "configmaps", reset: true, committed: true, times: 1 });
+    const create = () => code("post", `${HOME}/configmaps`, { body: config("torn") });
+    expect([await create(), await code("get", `${HOME}/configmaps/torn`)]).toEqual(["ECONNRESET", 404]);
+    expect([await create(), await code("get", `${HOME}/configmaps/torn`)]).toEqual(["ECONNRESET", 200]);
+  });
+
+  it("an answer comes late", async () => {
+    await make(`${HOME}/configmaps`, config("slow"));
+    fault({ resource: "configmaps", delay: "60ms", times: 1 });
+    fault({ resource: "configmaps", verb: "patch", delay: 60, committed: true, times: 1 });
+    for (const [method, more] of [["get"], ["patch", patch]] as const) {
+      const from = performance.now();
+      const { code, body } = await ask(method, `${HOME}/configmaps/slow`, more);
+      expect([code, body.metadata.name]).toEqual([200, "slow"]);
+      expect(performance.now() - from).toBeGreaterThan(55);
+    }
+  });
+});
+
+describe("faults: clients that do not wait", () => {
+  it("their request is not served, unless it was before", async () => {
+    const create = (name: string) => server.api.ask("POST", `${HOME}/configmaps`, { body: config(name) });
+    fault({ name: "lost", delay: "1h" });
+    fault({ name: "kept", delay: "1h", committed: true });
+    const waiting = Promise.allSettled([create("lost"), create("kept")]);
+    await until(
+      () => code("get", `${HOME}/configmaps/kept?resourceVersion=0`),
+      (now) => now === 200,
+    );
+    for (const one of added.splice(0)) await one.end();
+    server.api.close();
+    expect((await waiting).map(({ status }) => status)).toEqual(["rejected", "rejected"]);
+    expect([await code("get", `${HOME}/configmaps/lost`), await code("get", `${HOME}/configmaps/kept`)]).toEqual([404, 200]);
+  });
+});
+
+describe("faults: old state", () => {
+  it("is what was there when the fault was added", async () => {
+    await make(`${HOME}/configmaps`, config("old"));
+    const before = (await get200(`${HOME}/configmaps`)).metadata.resourceVersion;
+    const one = fault({ resource: "configmaps", stale: "all" });
+    await make(`${HOME}/configmaps`, config("new"));
+    const stale = await get200(`${HOME}/configmaps`);
+    expect(stale.metadata.resourceVersion).toBe(before);
+    expect(stale.items.map((item: { metadata: { name: string } }) => item.metadata.name)).not.toContain("new");
+    expect([await code("get", `${HOME}/configmaps/new`), await code("get", `${HOME}/configmaps/old`)]).toEqual([404, 200]);
+    await one.end();
+    expect(await code("get", `${HOME}/configmaps/new`)).toBe(200);
+  });
+
+  it("is what new watches begin with; they hear of the rest when the fault has ended", async () => {
+    const one = fault({ resource: "configmaps", stale: "all" });
+    const path = `${HOME}/configmaps?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`;
+    const ended: string[] = [];
+    const open = server.api.watch(path, (all) => {
+      if (all.at(-1)?.type === "BOOKMARK") ended.push(...all.map(({ object }) => object.metadata.name ?? "end"));
+      return all.at(-1)?.object.metadata.name === "unheard";
+    });
+    await make(`${HOME}/configmaps`, config("unheard"));
+    await until(
+      () => ended.length,
+      (count) => count > 0,
+    );
+    expect([ended.at(-1), ended.includes("unheard")]).toEqual(["end", false]);
+    await one.end();
+    expect((await open).slice(-2).map(({ type }) => type)).toEqual(["BOOKMARK", "ADDED"]);
+  });
+
+  it("reaches only those who are content with a cache, unless told otherwise", async () => {
+    fault({ resource: "configmaps", stale: "cached" });
+    await make(`${HOME}/configmaps`, config("fresh"));
+    expect([await code("get", `${HOME}/configmaps/fresh`), await code("get", `${HOME}/configmaps/fresh?resourceVersion=0`)]).toEqual([200, 404]);
+  });
+});
+
+describe("faults: watches", () => {
+  const named = (name: string) => (all: readonly { object: { metadata?: { name?: string } } }[]) => all.some(({ object }) => object.metadata?.name === name);
+  const watching = (path = `${HOME}/configmaps?watch=1`, enough: Parameters<typeof server.api.watch>[1] = () => false) => server.api.watch(path, enough);
+  /** Resolves when the server has the watch. */
+  const begun = (count: number) =>
+    until(
+      () => events.filter(({ verb, stage }) => verb === "watch" && stage === "ResponseStarted").length,
+      (now) => now >= count,
+    );
+
+  it("that are open end with 410, all that fit at once; new ones are as ever", async () => {
+    const both = [watching(), watching()];
+    await begun(2);
+    const one = fault({ watch: "gone", resource: "configmaps" });
+    await one.end();
+    for (const seen of await Promise.all(both)) {
+      const last = seen.at(-1);
+      expect([last?.type, last?.object.code, last?.object.reason, last?.object.message]).toEqual([
+        "ERROR",
+        410,
+        "Expired",
+        expect.stringMatching(/^too old resource version: 0 \(\d+\)$/),
+      ]);
+    }
+    expect(one.hits).toBe(2);
+    await make(`${HOME}/configmaps`, config("after"));
+    expect(named("after")(await watching(undefined, named("after")))).toBe(true);
+  });
+
+  it("are cut", async () => {
+    const open = watching();
+    await begun(1);
+    fault({ watch: "cut" });
+    expect((await open).every(({ type }) => type === "ADDED")).toBe(true);
+  });
+
+  it("are silent, and lose nothing", async () => {
+    const open = watching(undefined, named("loud"));
+    await begun(1);
+    const one = fault({ watch: "silent" });
+    await make(`${HOME}/configmaps`, config("quiet"));
+    const { metadata } = await get200(`${HOME}/configmaps`);
+    const later = watching(`${HOME}/configmaps?watch=1&resourceVersion=${Number(metadata.resourceVersion) - 1}`, named("loud"));
+    await begun(2);
+    await make(`${HOME}/configmaps`, config("loud"));
+    expect(await Promise.race([open, later, get200(`${HOME}/configmaps/loud`).then(() => "silence")])).toBe("silence");
+    await one.end();
+    for (const seen of [await open, await later]) expect(seen.slice(-2).map(({ object }) => object.metadata.name)).toEqual(["quiet", "loud"]);
+  });
+});
+
+describe("faults: what is not possible is said", () => {
+  it("by the types, too", () => {
+    const wrong = [
+      // @ts-expect-error: no verb
+      () => server.cluster.fault({ verb: "read", error: 500 }),
+      // @ts-expect-error: two in one
+      () => server.cluster.fault({ error: 500, reset: true }),
+      // @ts-expect-error: misspelt
+      () => server.cluster.fault({ wacth: "gone" }),
+      // @ts-expect-error: nothing happens
+      () => server.cluster.fault({ verb: "get" }),
+      // @ts-expect-error: watches store nothing
+      () => server.cluster.fault({ watch: "gone", committed: true }),
+      // @ts-expect-error: names are no requests
+      () => server.cluster.fault({ dns: "SERVFAIL", error: 500 }),
+    ];
+    for (const call of wrong) expect(call).toThrow();
+  });
+
+  it("a fault can end with its block", async () => {
+    {
+      await using _ = server.cluster.fault({ resource: "secrets", error: 500 });
+      expect(await code("get", `${HOME}/secrets`)).toBe(500);
+    }
+    expect(await code("get", `${HOME}/secrets`)).toBe(200);
+  });
+
+  it.each([
+    [{}, "a fault needs one of error, reset, delay, watch, stale, dns, claim or node"],
+    [{ error: 500, reset: true }, "error and reset do not go together"],
+    [{ error: 200 }, "error must be a whole number, from 400 to 599"],
+    [{ error: 500, time: 3 }, /^there is no option time, only verb, resource, .* claim or node\. Did you mean "times"\?$/],
+    [{ error: 500, times: 0 }, "times must be a whole number, 1 or more"],
+    [{ error: 500, chance: 2 }, "chance must be a number from 0 to 1"],
+    [{ error: 500, verb: "read" }, "there is no verb read, only get, list, watch, create, update, patch, delete or deletecollection"],
+    [{ error: 500, name: 3 }, "name must be a text, or a list of texts"],
+    [{ delay: "soon" }, "delay must be milliseconds, or a text such as 500ms, 2s or 1m30s; a day at most"],
+    [{ watch: "slow" }, "watch must be cut, gone or silent"],
+    [{ watch: "cut", verb: "get" }, "this fault can hit watch, and not get"],
+    [{ error: 504, committed: true, verb: "get" }, "this fault can hit create, update, patch, delete or deletecollection, and not get"],
+    [{ reset: true, message: "x" }, "message goes with error only"],
+  ])("%j", (options, why) => {
+    const refused = (() => {
+      try {
+        fault(options as FaultOptions);
+      } catch (error) {
+        return (error as Error).message;
+      }
+      return "";
+    })();
+    expect(refused).toEqual(typeof why === "string" ? why : expect.stringMatching(why));
+  });
+});

@@ -1,0 +1,179 @@
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { until } from "../../support/cluster.js";
+import type { Doc } from "../../support/http.js";
+import { type Webhook, webhook } from "../../support/webhook.js";
+import { config, HOME, type Method, type More, wired } from "./support.js";
+
+const FLOW = "/apis/flowcontrol.apiserver.k8s.io/v1";
+const server = wired({ controllers: false, authorization: "AlwaysAllow" });
+const { ask, get200, make } = server;
+
+const as = (user: string, ...groups: string[]): More => ({
+  headers: { "impersonate-user": user, ...(groups.length ? { "impersonate-group": groups.join(",") } : {}) },
+});
+
+/** The flow schema and the priority level that an answer names. */
+async function placeOf(method: Method, path: string, more?: More): Promise<string[]> {
+  const { headers } = await ask(method, path, more);
+  const names = async (resource: string, uid: string): Promise<string> => {
+    const { items } = await get200(`${FLOW}/${resource}`);
+    return items.find((one: Doc) => one.metadata.uid === uid)?.metadata.name ?? "none";
+  };
+  return [
+    await names("flowschemas", headers["x-kubernetes-pf-flowschema-uid"] as string),
+    await names("prioritylevelconfigurations", headers["x-kubernetes-pf-prioritylevel-uid"] as string),
+  ];
+}
+
+const LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
+
+describe("flow control: where requests belong", () => {
+  it.each([
+    ["exempt exempt", "get", "/api/v1/namespaces", {}],
+    ["exempt exempt", "get", "/nothing", {}],
+    ["probes exempt", "get", "/healthz", as("ann")],
+    ["global-default global-default", "get", "/version", as("ann")],
+    ["global-default global-default", "get", `${HOME}/pods?watch=1&timeoutSeconds=1`, as("ann")],
+    ["system-node-high node-high", "get", "/api/v1/nodes/n", as("system:node:n", "system:nodes")],
+    ["system-nodes system", "get", "/api/v1/pods", as("system:node:n", "system:nodes")],
+    ["system-leader-election leader-election", "get", `${LEASES}/x`, as("system:kube-scheduler")],
+    ["kube-scheduler workload-high", "delete", `${LEASES}/x`, as("system:kube-scheduler")],
+    ["kube-system-service-accounts workload-high", "get", "/api/v1/pods", as("system:serviceaccount:kube-system:a")],
+    ["service-accounts workload-low", "get", "/api/v1/pods", as("system:serviceaccount:default:a")],
+    // what runs for long is no matter of it
+    ["none none", "get", `${HOME}/pods/x/log`, {}],
+    ["none none", "get", "/debug/pprof/", {}],
+    // who is not known has no place
+    ["none none", "get", "/version", { headers: { authorization: "Bearer nobody" } }],
+  ] as const)("%s: %s %s", async (place, method, path, more) => {
+    expect((await placeOf(method, path, more)).join(" ")).toBe(place);
+  });
+
+  it("counts a new flow schema at once, also on refusals", async () => {
+    const schema = {
+      metadata: { name: "bob" },
+      spec: {
+        priorityLevelConfiguration: { name: "system" },
+        matchingPrecedence: 7,
+        rules: [
+          {
+            subjects: [{ kind: "User", user: { name: "bob" } }],
+            resourceRules: [{ verbs: ["get"], apiGroups: [""], resources: ["configmaps"], namespaces: ["default"] }],
+            nonResourceRules: [{ verbs: ["get"], nonResourceURLs: ["/openapi/*"] }],
+          },
+        ],
+      },
+    };
+    const place = (path: string): Promise<string[]> => placeOf("get", path, as("bob"));
+    expect(await place(`${HOME}/configmaps/x`)).toEqual(["global-default", "global-default"]);
+    await make(`${FLOW}/flowschemas`, schema);
+    expect(await place(`${HOME}/configmaps/x`)).toEqual(["bob", "system"]);
+    expect(await place("/openapi/v3")).toEqual(["bob", "system"]);
+    expect((await place(`${HOME}/configmaps`))[0]).toBe("global-default");
+    expect((await place("/api/v1/namespaces/other/configmaps/x"))[0]).toBe("global-default");
+    await ask("delete", `${FLOW}/flowschemas/bob`);
+    expect((await place(`${HOME}/configmaps/x`))[0]).toBe("global-default");
+  });
+});
+
+describe("flow control: how many may wait", () => {
+  /** Those who wait for the webhook. */
+  const held: (() => void)[] = [];
+  let hook: Webhook;
+  beforeAll(async () => {
+    hook = await webhook((body, _request, response) => {
+      const { uid } = (body as Doc).request;
+      held.push(() => response.end(JSON.stringify({ apiVersion: "admission.k8s.io/v1", kind: "AdmissionReview", response: { uid, allowed: true } })));
+    });
+    const rules = [{ operations: ["CREATE"], apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"] }];
+    const clientConfig = { url: `https://127.0.0.1:${hook.port}/`, caBundle: hook.caBundle };
+    const one = { name: "slow.example.com", rules, clientConfig, sideEffects: "None", admissionReviewVersions: ["v1"] };
+    const path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
+    await make(path, { metadata: { name: "slow" }, webhooks: [one] });
+  });
+  afterAll(() => hook?.stop());
+  afterEach(async () => {
+    for (const path of ["flowschemas", "prioritylevelconfigurations"]) await ask("delete", `${FLOW}/${path}/tight`);
+  });
+
+  /** Carl's requests have three seats, or none. */
+  async function tighten(limitResponse: object, nominalConcurrencyShares = 1): Promise<void> {
+    const limited = { nominalConcurrencyShares, borrowingLimitPercent: 0, limitResponse };
+    await make(`${FLOW}/prioritylevelconfigurations`, { metadata: { name: "tight" }, spec: { type: "Limited", limited } });
+    const rule = { verbs: ["*"], apiGroups: ["*"], resources: ["*"], clusterScope: true, namespaces: ["*"] };
+    const rules = [{ subjects: [{ kind: "User", user: { name: "carl" } }], resourceRules: [rule] }];
+    const spec = { priorityLevelConfiguration: { name: "tight" }, matchingPrecedence: 5, distinguisherMethod: { type: "ByUser" }, rules };
+    await make(`${FLOW}/flowschemas`, { metadata: { name: "tight" }, spec });
+  }
+
+  /** Begins to create objects. The codes come in the order of the answers. */
+  let made = 0;
+  function create(count: number): { readonly codes: number[]; readonly all: Promise<unknown> } {
+    const codes: number[] = [];
+    const one = async (): Promise<void> => {
+      codes.push((await ask("post", `${HOME}/configmaps`, { ...as("carl"), body: config(`c${made++}`) })).code);
+    };
+    return { codes, all: Promise.all(Array.from({ length: count }, one)) };
+  }
+  const reached = (read: () => number, wanted: number): Promise<number> => until(read, (count) => count === wanted);
+  const release = (): void => {
+    for (const answer of held.splice(0)) answer();
+  };
+  const QUEUE = { type: "Queue", queuing: { queues: 1, handSize: 1, queueLengthLimit: 2 } };
+
+  it("refuses at once where there is no queue", async () => {
+    await tighten({ type: "Reject" });
+    const { codes, all } = create(5);
+    await reached(() => codes.length, 2);
+    // a read waits for nobody, but does not begin while all seats are taken
+    const { code, text, headers } = await ask("get", `${HOME}/configmaps`, as("carl"));
+    expect([code, text, headers["retry-after"], headers["content-type"]]).toEqual([
+      429,
+      "Too many requests, please try again later.\n",
+      "1",
+      "text/plain; charset=utf-8",
+    ]);
+    expect((await ask("get", `${HOME}/configmaps`, as("ann"))).code).toBe(200);
+    expect(held).toHaveLength(3);
+    release();
+    await all;
+    expect(codes).toEqual([429, 429, 201, 201, 201]);
+    expect((await ask("get", `${HOME}/configmaps`, as("carl"))).code).toBe(200);
+  });
+
+  it("lets as many wait as their queue holds", async () => {
+    await tighten(QUEUE);
+    const { codes, all } = create(6);
+    await reached(() => codes.length, 1);
+    expect([codes, held.length]).toEqual([[429], 3]);
+    const dump = async (what: string): Promise<string[]> =>
+      (await ask("get", `/debug/api_priority_and_fairness/dump_${what}`)).text.split("\n").filter((line) => /^(tight|Prio)/.test(line));
+    expect(await dump("priority_levels")).toEqual([
+      "PriorityLevelName, ActiveQueues, IsIdle, IsQuiescing, WaitingRequests, ExecutingRequests, DispatchedRequests, RejectedRequests, TimedoutRequests, CancelledRequests",
+      "tight,             1,            false,  false,       2,               3,                 5,                  1,                0,                0",
+    ]);
+    expect((await dump("queues"))[1]).toMatch(/^tight, {13}0, {6}2, {15}3, {17}3, /);
+    const requests = await dump("requests?includeRequestDetails=1");
+    expect(requests).toHaveLength(6);
+    expect(requests[1]).toMatch(
+      /^tight, +tight, +0, +0, +carl, +20.*Z, +1, +0, +0s, +0001-01-01T00:00:00Z, +carl, +create, +.api.v1.*default, +, +v1, +configmaps, $/,
+    );
+    release();
+    await reached(() => held.length, 2);
+    release();
+    await all;
+    expect(codes).toEqual([429, 201, 201, 201, 201, 201]);
+  });
+
+  it("lets nobody wait longer than a quarter of their time", async () => {
+    await tighten(QUEUE, 0);
+    expect((await ask("get", `${HOME}/configmaps?timeout=100ms`, as("carl"))).code).toBe(429);
+    expect((await ask("get", `${HOME}/configmaps?timeout=100ms`, as("ann"))).code).toBe(200);
+  });
+
+  it("refuses none of many that only the server itself is busy with", async () => {
+    await tighten({ type: "Reject" });
+    const answers = await Promise.all(Array.from({ length: 200 }, () => ask("get", `${HOME}/configmaps`, as("carl"))));
+    expect(new Set(answers.map(({ code }) => code))).toEqual(new Set([200]));
+  });
+});

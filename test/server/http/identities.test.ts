@@ -1,0 +1,67 @@
+import { describe, expect, it } from "vitest";
+import { until } from "../../support/cluster.js";
+import { HOME, secret, wired } from "./support.js";
+
+const REVIEWS = "/apis/authentication.k8s.io/v1";
+const ACCOUNT = "system:serviceaccount:default:robot";
+const users = new Map([["abc", { name: "till", uid: "7", groups: ["developers", "testers"] }]]);
+
+describe("who comes with which token", () => {
+  const server = wired({ controllers: ["serviceaccount-token-controller"], tokens: users });
+  const { ask, make, get200 } = server;
+
+  const bootstrap = (id: string, data: object) => ({
+    ...secret(`bootstrap-token-${id}`, { "token-id": id, "token-secret": "0123456789abcdef", ...data }),
+    type: "bootstrap.kubernetes.io/token",
+  });
+  /** What `kubectl auth whoami` shows, or the refusal. */
+  const whoAmI = async (token: string): Promise<object> => {
+    const { code, body } = await ask("post", `${REVIEWS}/selfsubjectreviews`, { body: {}, headers: { authorization: `Bearer ${token}` } });
+    return code === 201 ? body.status.userInfo : { code, message: body.message };
+  };
+  const UNAUTHORIZED = { code: 401, message: "Unauthorized" };
+
+  it("one of a file is its user, with uid and groups", async () => {
+    expect(await whoAmI("abc")).toEqual({ username: "till", uid: "7", groups: ["developers", "testers", "system:authenticated"] });
+    expect(await whoAmI("abcd")).toEqual(UNAUTHORIZED);
+  });
+
+  it("a bootstrap token is a bootstrapper, until it expires", async () => {
+    const path = "/api/v1/namespaces/kube-system/secrets";
+    const usable = { "usage-bootstrap-authentication": "true" };
+    await make(path, bootstrap("aaaaaa", { ...usable, "auth-extra-groups": "system:bootstrappers:kubeadm" }));
+    await make(path, bootstrap("bbbbbb", { ...usable, expiration: "2020-01-01T00:00:00Z" }));
+    await make(path, bootstrap("cccccc", { "usage-bootstrap-signing": "true" }));
+    expect(await whoAmI("aaaaaa.0123456789abcdef")).toEqual({
+      username: "system:bootstrap:aaaaaa",
+      groups: ["system:bootstrappers", "system:bootstrappers:kubeadm", "system:authenticated"],
+    });
+    for (const token of ["aaaaaa.0123456789abcdee", "bbbbbb.0123456789abcdef", "cccccc.0123456789abcdef"]) expect(await whoAmI(token)).toEqual(UNAUTHORIZED);
+  });
+
+  it("one in a Secret is the account, as long as the Secret is there", async () => {
+    const { metadata } = await make(`${HOME}/serviceaccounts`, { metadata: { name: "robot" } });
+    const annotations = { "kubernetes.io/service-account.name": "robot" };
+    await make(`${HOME}/secrets`, { ...secret("robot", {}, { annotations }), type: "kubernetes.io/service-account-token" });
+    const { data } = await until(
+      () => get200(`${HOME}/secrets/robot`),
+      (one) => one.data?.token,
+    );
+    const token = Buffer.from(data.token, "base64").toString();
+    const groups = ["system:serviceaccounts", "system:serviceaccounts:default", "system:authenticated"];
+    expect(await whoAmI(token)).toEqual({ username: ACCOUNT, uid: metadata.uid, groups });
+    const review = { kind: "TokenReview", apiVersion: "authentication.k8s.io/v1", spec: { token } };
+    expect((await make(`${REVIEWS}/tokenreviews`, review)).status).toMatchObject({ authenticated: true, user: { username: ACCOUNT } });
+    await ask("delete", `${HOME}/secrets/robot`);
+    expect(await whoAmI(token)).toEqual(UNAUTHORIZED);
+    expect((await make(`${REVIEWS}/tokenreviews`, review)).status).toEqual({ user: {}, error: "[invalid bearer token, Token has been invalidated]" });
+  });
+
+  it("one of a TokenRequest says which it is", async () => {
+    const { status } = await make(`${HOME}/serviceaccounts/robot/token`, { spec: { expirationSeconds: 600 } });
+    expect(await whoAmI(status.token)).toMatchObject({
+      username: ACCOUNT,
+      extra: { "authentication.kubernetes.io/credential-id": [expect.stringMatching(/^JTI=/)] },
+    });
+  });
+});

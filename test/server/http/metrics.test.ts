@@ -1,0 +1,109 @@
+import { describe, expect, it } from "vitest";
+import { until } from "../../support/cluster.js";
+import type { Doc } from "../../support/http.js";
+import { failure, HOME, MERGE, STRATEGIC, wired } from "./support.js";
+
+const server = wired({ nodes: 1 });
+const { ask, get200 } = server;
+const METRICS = "/apis/metrics.k8s.io/v1beta1";
+const SERVICE = "/apis/apiregistration.k8s.io/v1/apiservices/v1beta1.metrics.k8s.io";
+const TABLE = "application/json;as=Table;g=meta.k8s.io;v=v1";
+const namesOf = ({ items }: Doc): string[] => items.map(({ metadata }: Doc) => metadata.name);
+
+const run = async (name: string, cpu: string, labels: object = {}): Promise<void> => {
+  const spec = {
+    containers: [
+      { name: "main", image: "nginx", resources: { requests: { cpu } } },
+      { name: "side", image: "redis" },
+    ],
+  };
+  await ask("post", `${HOME}/pods`, { body: { metadata: { name, labels }, spec } });
+  await until(
+    () => get200(`${HOME}/pods/${name}`),
+    ({ status }) => status.phase === "Running",
+  );
+};
+
+describe("metrics.k8s.io", () => {
+  it("is there as metrics-server has it", async () => {
+    const resource = (name: string, kind: string, namespaced: boolean) => ({ name, singularName: "", namespaced, kind, verbs: ["get", "list"] });
+    expect((await get200(METRICS)).resources).toEqual([resource("nodes", "NodeMetrics", false), resource("pods", "PodMetrics", true)]);
+    const { status, spec } = await get200(SERVICE);
+    expect([status.conditions[0].status, spec.groupPriorityMinimum]).toEqual(["True", 100]);
+    expect((await get200("/apis")).groups.at(-1).name).toBe("metrics.k8s.io");
+  });
+
+  it("tells how much pods and nodes use, and takes what an annotation says at once", async () => {
+    await run("a", "200m", { app: "a" });
+    await run("b", "1");
+    expect((await get200(`${METRICS}/namespaces/default/pods/a`)).containers).toEqual([
+      { name: "main", usage: { cpu: "100m", memory: "8Mi" } },
+      { name: "side", usage: { cpu: "1m", memory: "8Mi" } },
+    ]);
+    expect((await get200(`${METRICS}/nodes`)).items[0].usage).toEqual({ cpu: "652m", memory: "544Mi" });
+    await ask("patch", `${HOME}/pods/a`, { type: MERGE, body: { metadata: { annotations: { "simulate.mockube.dev/cpu.main": "450m" } } } });
+    expect((await get200(`${METRICS}/namespaces/default/pods/a`)).containers[0].usage.cpu).toBe("450m");
+  });
+
+  it.each([
+    ["pods", ["a", "b"]],
+    ["pods?labelSelector=app=a", ["a"]],
+    ["pods?fieldSelector=metadata.name=b", ["b"]],
+    ["namespaces/kube-system/pods", []],
+    ["nodes?labelSelector=kubernetes.io/hostname=node-0", ["node-0"]],
+  ])("lists %s", async (path, names) => {
+    expect(namesOf(await get200(`${METRICS}/${path}`))).toEqual(names);
+  });
+
+  it("has a table with sums", async () => {
+    const { columnDefinitions, rows } = await get200(`${METRICS}/namespaces/default/pods`, { accept: TABLE });
+    expect(columnDefinitions.map(({ name }: Doc) => name)).toEqual(["Name", "cpu", "memory", "Window"]);
+    expect(rows.map(({ cells }: Doc) => cells.slice(0, 3))).toEqual([
+      ["a", "451m", "16Mi"],
+      ["b", "501m", "16Mi"],
+    ]);
+  });
+
+  it("knows a pod that is not there from one that has no metrics yet", async () => {
+    const never = { metadata: { name: "never" }, spec: { nodeSelector: { disk: "none" }, containers: [{ name: "c", image: "nginx" }] } };
+    await ask("post", `${HOME}/pods`, { body: never });
+    const { body: gone } = await ask("get", `${METRICS}/namespaces/default/pods/gone`);
+    expect(gone).toEqual(failure(404, "NotFound", 'pods "gone" not found', { name: "gone", kind: "pods" }));
+    const { body: none } = await ask("get", `${METRICS}/namespaces/default/pods/never`);
+    expect(none.message).toBe('podmetrics.metrics.k8s.io "default/never" not found');
+    expect((await ask("get", `${METRICS}/nodes/gone`)).body.message).toBe('nodes "gone" not found');
+  });
+
+  it("is for those who may view", async () => {
+    const headers = { "impersonate-user": "eve" };
+    const see = async () => (await ask("get", `${METRICS}/namespaces/default/pods`, { headers })).code;
+    expect(await see()).toBe(403);
+    const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "view" };
+    const body = { metadata: { name: "eve" }, roleRef, subjects: [{ apiGroup: roleRef.apiGroup, kind: "User", name: "eve" }] };
+    await ask("post", "/apis/rbac.authorization.k8s.io/v1/namespaces/default/rolebindings", { body });
+    await until(see, (code) => code === 200);
+  });
+
+  it("comes and goes with its APIService, and with the service behind that", async () => {
+    const code = async () => (await ask("get", `${METRICS}/nodes`)).code;
+    const service = { name: "metrics-server", namespace: "default", port: 443 };
+    await ask("patch", SERVICE, { type: MERGE, body: { spec: { service, insecureSkipTLSVerify: true } } });
+    await until(code, (now) => now === 503);
+    const ports = [{ name: "https", port: 443, targetPort: 10250 }];
+    await ask("post", `${HOME}/services`, { body: { metadata: { name: "metrics-server" }, spec: { selector: { app: "a" }, ports } } });
+    await until(code, (now) => now === 200);
+    expect((await get200(SERVICE)).status.conditions[0]).toMatchObject({ status: "True", reason: "Passed", message: "all checks passed" });
+    await ask("patch", `${HOME}/services/metrics-server`, { type: STRATEGIC, body: { spec: { selector: { app: "none" } } } });
+    await until(code, (now) => now === 503);
+    await ask("delete", SERVICE);
+    await until(code, (now) => now === 404);
+  });
+});
+
+describe("an API server alone", () => {
+  const alone = wired({ controllers: false });
+
+  it("has no metrics, and does not say that it had", async () => {
+    expect([(await alone.ask("get", METRICS)).code, (await alone.ask("get", SERVICE)).code]).toEqual([404, 404]);
+  });
+});

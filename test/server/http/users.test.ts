@@ -1,0 +1,191 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import https from "node:https";
+import os from "node:os";
+import path from "node:path";
+import type { TLSSocket } from "node:tls";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { manualClock } from "../../../client/clock/clock.js";
+import type { KeyAndCert } from "../../../server/auth/ca.js";
+import { until, type Wired, wire } from "../../support/cluster.js";
+import type { Doc } from "../../support/http.js";
+import { authority, issue, requestFor, type Terms } from "../../support/pki.js";
+
+const HOUR = 3_600_000;
+const NOW = Date.parse("2026-05-01T12:00:00Z");
+const clock = manualClock(NOW);
+const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-users-"));
+const file = path.join(folder, "ca.crt");
+const terms = (more: Terms = {}): Terms => ({ from: NOW - HOUR, until: NOW + 24 * HOUR, ...more });
+const root = authority("CN=root", terms({ until: NOW + 1000 * HOUR }));
+const second = authority("CN=second", terms());
+
+let server: Wired;
+beforeAll(async () => {
+  writeFileSync(file, `for clients\n${root.cert}${second.cert}`);
+  server = await wire({ controllers: ["certificatesigningrequest-signing-controller"], clock, clientCaFile: file });
+});
+afterAll(async () => {
+  await server?.stop();
+  rmSync(folder, { recursive: true });
+});
+
+const REQUESTS = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
+
+interface Asked {
+  readonly code: number;
+  readonly user: Doc;
+  readonly resumed: boolean;
+}
+
+/** Asks who one is, on a connection of its own unless an agent has some. */
+function whoAmI(shown: Partial<KeyAndCert>, token?: string, agent: https.Agent | false = false): Promise<Asked> {
+  const headers = { "content-type": "application/json", ...(token ? { authorization: `Bearer ${token}` } : {}) };
+  const url = `${server.cluster.url}/apis/authentication.k8s.io/v1/selfsubjectreviews`;
+  return new Promise((resolve, reject) => {
+    const request = https.request(url, { method: "POST", ...shown, ca: server.cluster.ca, headers, agent }, (response) => {
+      const resumed = (response.socket as TLSSocket).isSessionReused();
+      let text = "";
+      response.on("data", (piece) => {
+        text += piece;
+      });
+      response.on("end", () => resolve({ code: response.statusCode ?? 0, user: JSON.parse(text).status.userInfo, resumed }));
+    });
+    request.on("error", reject);
+    request.end("{}");
+  });
+}
+
+const both = (certificate: KeyAndCert, ...others: KeyAndCert[]): KeyAndCert => ({
+  key: certificate.key,
+  cert: [certificate, ...others].map((c) => c.cert).join(""),
+});
+
+describe("client certificates", () => {
+  const jane = issue("CN=jane O=dev O=ops", terms(), root);
+  const between = authority("CN=between", terms(), root);
+
+  it.each<[string, KeyAndCert, Doc]>([
+    ["name and groups", jane, { username: "jane", groups: ["dev", "ops", "system:authenticated"] }],
+    ["of the file's other authority", issue("CN=till", terms(), second), { username: "till", groups: ["system:authenticated"] }],
+    ["a uid", issue("CN=eve UID=7", terms(), root), { username: "eve", uid: "7", groups: ["system:authenticated"] }],
+    [
+      "the last of several names, and odd ones",
+      issue('CN=a O=a"b,c O= CN=<x>_&', terms(), root),
+      { username: "<x> &", groups: ['a"b,c', "", "system:authenticated"] },
+    ],
+    ["an authority in between", both(issue("CN=far", terms(), between), between), { username: "far", groups: ["system:authenticated"] }],
+    ["a group of those who are nobody", issue("CN=x O=system:unauthenticated", terms(), root), { username: "x", groups: ["system:unauthenticated"] }],
+  ])("%s", async (_, certificate, user) => {
+    const credential = { "authentication.kubernetes.io/credential-id": [expect.stringMatching(/^X509SHA256=[0-9a-f]{64}$/)] };
+    const expected = user.groups.includes("system:unauthenticated") ? [403, undefined] : [201, { ...user, extra: credential }];
+    const { code, user: found } = await whoAmI(certificate);
+    expect([code, found]).toEqual(expected);
+  });
+
+  it.each<[string, KeyAndCert, number]>([
+    ["without a name: nobody in particular", issue("O=dev", terms(), root), 403],
+    ["of an unknown authority", issue("CN=jane", terms()), 401],
+    ["of another authority with the same name", issue("CN=jane", terms(), authority("CN=root", terms())), 401],
+    ["for servers", issue("CN=jane", terms({ purposes: ["server"] }), root), 401],
+    ["that has expired", issue("CN=jane", terms({ until: NOW - 1 }), root), 401],
+    ["without the authority in between", issue("CN=far", terms(), between), 401],
+    ["with two uids", issue("CN=eve UID=7 UID=8", terms(), root), 401],
+    ["with an empty uid", issue("CN=eve UID=", terms(), root), 401],
+  ])("one %s", async (_, certificate, code) => {
+    expect((await whoAmI(certificate)).code).toBe(code);
+    // another way to know who asks is enough, and comes second
+    expect(await whoAmI(certificate, server.cluster.token)).toMatchObject({ code: 201, user: { username: "admin" } });
+  });
+
+  it("comes before a token, whatever that is", async () => {
+    expect(await whoAmI(jane, server.cluster.token)).toMatchObject({ code: 201, user: { username: "jane" } });
+    expect(await whoAmI(jane, "wrong")).toMatchObject({ code: 201, user: { username: "jane" } });
+  });
+
+  it.each<[string, KeyAndCert]>([
+    ["a certificate", jane],
+    ["one with an authority in between", both(issue("CN=jane", terms(), between), between)],
+  ])("a session that is resumed still has its user: %s", async (_, certificate) => {
+    const agent = new https.Agent({ maxCachedSessions: 10 });
+    const first = await whoAmI(certificate, undefined, agent);
+    const then = await until(
+      () => whoAmI(certificate, undefined, agent),
+      ({ resumed }) => resumed,
+    );
+    expect(first).toMatchObject({ code: 201, user: { username: "jane" }, resumed: false });
+    expect(then).toEqual({ ...first, resumed: true });
+  });
+
+  it("counts until it expires, on connections that go on, too", async () => {
+    const agent = new https.Agent({ keepAlive: true, maxSockets: 1 });
+    const short = issue("CN=short", terms({ until: clock.now() + HOUR }), root);
+    expect((await whoAmI(short, undefined, agent)).code).toBe(201);
+    clock.advance(HOUR + 1000);
+    expect((await whoAmI(short, undefined, agent)).code).toBe(401);
+    agent.destroy();
+  });
+
+  it("authorities come and go with the file", async () => {
+    const third = authority("CN=third", terms());
+    const late = issue("CN=late", terms(), third);
+    expect((await whoAmI(late)).code).toBe(401);
+    writeFileSync(file, root.cert + third.cert);
+    expect(
+      await until(
+        () => whoAmI(late),
+        ({ code }) => code === 201,
+      ),
+    ).toMatchObject({ user: { username: "late" } });
+    expect((await whoAmI(issue("CN=till", terms(), second))).code).toBe(401);
+  });
+});
+
+describe("certificates that the cluster signs", () => {
+  const signed = async (name: string, subject: string, signer: string, usages: string[], seconds?: number): Promise<KeyAndCert> => {
+    const { key, request } = requestFor(subject);
+    const spec = { request, signerName: `kubernetes.io/${signer}`, usages, expirationSeconds: seconds };
+    const made = (await server.request("post", REQUESTS).send({ metadata: { name }, spec })).body;
+    const approved = { ...made, status: { conditions: [{ type: "Approved", status: "True", reason: "Test" }] } };
+    expect((await server.request("put", `${REQUESTS}/${name}/approval`).send(approved)).status).toBe(200);
+    const { status } = await until(
+      async () => (await server.request("get", `${REQUESTS}/${name}`)).body,
+      ({ status }) => status.certificate,
+    );
+    return { key, cert: Buffer.from(status.certificate, "base64").toString() };
+  };
+
+  it("a request that is approved makes a user, whom roles give rights", async () => {
+    const certificate = await signed("rose", "CN=rose O=gardeners", "kube-apiserver-client", ["client auth"], 3600);
+    expect(await whoAmI(certificate)).toMatchObject({ code: 201, user: { username: "rose", groups: ["gardeners", "system:authenticated"] } });
+    clock.advance(2 * HOUR);
+    expect((await whoAmI(certificate)).code).toBe(401);
+  });
+  it("a node", async () => {
+    const certificate = await signed("n1", "O=system:nodes CN=system:node:n1", "kube-apiserver-client-kubelet", ["client auth", "digital signature"]);
+    expect(await whoAmI(certificate)).toMatchObject({ code: 201, user: { username: "system:node:n1", groups: ["system:nodes", "system:authenticated"] } });
+  });
+  it("the library makes users in one call", async () => {
+    const { kubeconfig, expires, ...jane } = server.cluster.user({ name: "jane", groups: ["b", "a", "b"], seconds: 7200 });
+    expect(await whoAmI(jane)).toMatchObject({ code: 201, user: { username: "jane", groups: ["a", "b", "system:authenticated"] } });
+    expect(Date.parse(expires) - clock.now()).toBeGreaterThan(7_199_000 - 1000);
+    const { users, contexts, "current-context": current } = parse(kubeconfig);
+    expect([current, contexts]).toEqual(["jane@mockube", [{ name: "jane@mockube", context: { cluster: "mockube", user: "jane" } }]]);
+    expect(Buffer.from(users[0].user["client-certificate-data"], "base64").toString()).toBe(jane.cert);
+  });
+  it("other API servers are told whose certificates are good", async () => {
+    const { data, metadata } = (await server.request("get", "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication")).body;
+    expect(data).toMatchObject({
+      "requestheader-client-ca-file": server.cluster.ca,
+      "client-ca-file": `${server.cluster.ca}${root.cert}${second.cert}`,
+    });
+    expect(metadata.managedFields).toMatchObject([{ manager: "kube-apiserver", fieldsV1: { "f:data": { ".": {}, "f:client-ca-file": {} } } }]);
+  });
+  it("nobody but an administrator makes users", async () => {
+    const make = (query: string) => server.request("post", `/mockube/users?${query}`);
+    expect((await make("name=x").set("impersonate-user", "jane")).body.message).toBe('forbidden: User "jane" cannot post path "/mockube/users"');
+    expect((await make("group=x")).body.message).toBe("parameter name is required");
+    expect((await make("name=x&for=0s")).body.message).toBe("a certificate must count for some time");
+    expect((await make("name=x&for=1h&group=a&group=b")).body).toMatchObject({ name: "x", groups: ["a", "b"] });
+  });
+});

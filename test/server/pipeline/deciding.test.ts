@@ -1,0 +1,232 @@
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { cloneJson } from "../../../api/machinery/exact.js";
+import type { Kind } from "../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { badRequest } from "../../../server/errors.js";
+import { createAdmissionChain, allOrderedPlugins } from "../../../server/pipeline/admission/chain.js";
+import type { AdmissionPlugin } from "../../../server/pipeline/admission/types.js";
+import { create } from "../../../server/pipeline/create.js";
+import { PendingDecision } from "../../../server/pipeline/deciding.js";
+import { patch } from "../../../server/pipeline/patch.js";
+import { modify, put } from "../../../server/pipeline/put.js";
+import { putScale } from "../../../server/pipeline/scale.js";
+import type { DecisionServices, Services } from "../../../server/pipeline/types.js";
+import { committingLater } from "./stores.js";
+import { podSpec, refusal, type World, world } from "./world.js";
+
+let made: World;
+beforeEach(async () => {
+  made = await world();
+});
+afterEach(() => made.store.close());
+
+describe("a write sees what the writes before it in the same turn did", () => {
+  it("a pod finds the PriorityClass that was made just before it", async () => {
+    const [, pod] = await Promise.all([
+      made.create("priorityclasses/high", { value: 1000 }),
+      made.create("pods/a", { spec: { ...podSpec, priorityClassName: "high" } }),
+    ]);
+    expect(pod.spec.priority).toBe(1000);
+  });
+
+  it("nothing gets into a namespace that has just become Terminating", async () => {
+    await made.create("namespaces/short", { spec: { finalizers: ["kubernetes"] } });
+    const removed = made.remove("namespaces/short");
+    expect(await refusal(made.create("short:configmaps/late", {}))).toMatchObject({
+      code: 403,
+      message: 'configmaps "late" is forbidden: unable to create new content in namespace short because it is being terminated',
+    });
+    expect((await removed).status.phase).toBe("Terminating");
+    expect(made.has("short:configmaps/late")).toBe(false);
+  });
+
+  it("rights count as soon as they are given, and no longer than that", async () => {
+    const user = { name: "ann", groups: ["system:authenticated"] };
+    const apply = (name: string) =>
+      made.patch(`configmaps/${name}`, { apiVersion: "v1", kind: "ConfigMap", metadata: { name } }, "application/apply-patch+yaml", {
+        user,
+        fieldManager: "test",
+      });
+    await made.create("roles/maker", { rules: [{ verbs: ["create"], apiGroups: [""], resources: ["configmaps"] }] });
+    expect(await refusal(apply("early"))).toMatchObject({ code: 403 });
+    const bound = made.create("rolebindings/ann", {
+      roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: "maker" },
+      subjects: [{ apiGroup: "rbac.authorization.k8s.io", kind: "User", name: "ann" }],
+    });
+    expect((await apply("right")).metadata.name).toBe("right");
+    await bound;
+    const unbound = made.remove("rolebindings/ann");
+    expect(await refusal(apply("late"))).toMatchObject({ code: 403 });
+    await unbound;
+  });
+});
+
+/** A plugin that asks somebody outside about every ConfigMap and Service; `answer` gets the object as it was asked about. */
+function asking(answer: (object: KubeObject) => Promise<string>) {
+  const asked: KubeObject[] = [];
+  const question = (object: KubeObject) => ({
+    text: JSON.stringify(object),
+    ask: () => {
+      asked.push(object);
+      return answer(object);
+    },
+  });
+  const concerns = (object: KubeObject | undefined): object is KubeObject => ["ConfigMap", "Service"].includes(object?.kind ?? "");
+  const plugin: AdmissionPlugin = {
+    name: "Asking",
+    validate({ object }, _ctx, services: DecisionServices) {
+      if (!concerns(object)) return;
+      const [said] = services.answers([question(object)]);
+      if (said !== "yes") throw badRequest(`not admitted: ${said}`);
+    },
+  };
+  const services: Services = { ...made.services, admission: createAdmissionChain(allOrderedPlugins([plugin])) };
+  const make = async (path: string, object: Record<string, unknown>) =>
+    (await create(services, made.ctx(), { ...made.target(path), name: "" }, { metadata: { name: made.target(path).name }, ...object } as KubeObject)).object;
+  return { asked, make };
+}
+
+/** Whoever writes into what comes out of here fails. */
+function frozen<T>(value: T): T {
+  if (typeof value === "object" && value !== null) for (const part of Object.values(Object.freeze(value))) frozen(part);
+  return value;
+}
+
+describe("a write leaves its request as it is", () => {
+  const template = { metadata: { labels: { app: "a" } }, spec: podSpec };
+  const deployment = { apiVersion: "apps/v1", kind: "Deployment", spec: { replicas: 2, selector: { matchLabels: { app: "a" } }, template } };
+  const service = { apiVersion: "v1", kind: "Service", spec: { type: "NodePort", ports: [{ port: 80 }] } };
+  const owner = { apiVersion: "v1", kind: "Node", name: "n", uid: "u" };
+
+  it.each<[path: string, object: Record<string, unknown>]>([
+    ["pods/a", { apiVersion: "v1", kind: "Pod", spec: podSpec }],
+    ["services/a", service],
+    ["deployments/a", deployment],
+    ["namespaces/a", { apiVersion: "v1", kind: "Namespace" }],
+    ["configmaps/a", { apiVersion: "v1", kind: "ConfigMap", data: { a: "b" } }],
+  ])("POST, PUT, patches and applies on %s", async (path, object) => {
+    const name = path.split("/")[1];
+    const { services } = made;
+    const target = made.target(path);
+    const body = frozen({ ...object, metadata: { name, uid: "mine", ownerReferences: [owner, owner] } }) as KubeObject;
+    const first = (await create(services, made.ctx(), { ...target, name: "" }, body)).object;
+    const next = frozen({ ...cloneJson(first), metadata: { ...cloneJson(first.metadata), labels: { a: "b" } } });
+    expect((await put(services, made.ctx(), target, next)).object.metadata.labels).toMatchObject({ a: "b" });
+    const merge = frozen({ metadata: { labels: { a: "c" } } });
+    for (const type of ["application/merge-patch+json", "application/strategic-merge-patch+json"] as const)
+      expect((await patch(services, made.ctx(), target, { type, body: merge })).object.metadata.labels).toMatchObject({ a: "c" });
+    const applied = frozen({ ...object, metadata: { name, labels: { b: "d" } } });
+    const answer = await patch(services, made.ctx(), target, { type: "application/apply-patch+yaml", body: applied, manager: "test", force: true });
+    expect(answer.object.metadata.labels).toMatchObject({ a: "c", b: "d" });
+  });
+
+  it("PUT on a scale", async () => {
+    await made.create("deployments/a", deployment);
+    const scale = frozen({ apiVersion: "autoscaling/v1", kind: "Scale", metadata: { name: "a" }, spec: { replicas: 5 } });
+    await putScale(made.services, made.ctx(), made.target("deployments/a/scale"), scale);
+    expect(made.get("deployments/a").spec.replicas).toBe(5);
+  });
+});
+
+describe("a store that cannot decide and commit in one turn", () => {
+  const decisions = { count: 0 };
+  beforeEach(async () => {
+    await made.store.close();
+    made = await world({ store: (store) => committingLater(store, decisions) });
+    decisions.count = 0;
+  });
+
+  it("has a write decided again when something that it read has changed", async () => {
+    const ports = [{ port: 80 }];
+    const spec = { clusterIP: "10.96.0.77", ports };
+    const [first, ...others] = await Promise.allSettled([
+      made.create("services/a", { spec }),
+      made.create("services/b", { spec }),
+      made.create("services/c", { spec: { ports } }),
+      made.create("configmaps/untouched", {}),
+    ]);
+    expect([first, ...others].map(({ status }) => status)).toEqual(["fulfilled", "rejected", "fulfilled", "fulfilled"]);
+    // once each, and b again: the others have read nothing that changed
+    expect(decisions.count).toBe(5);
+    const reason = (others[0] as PromiseRejectedResult).reason as Error;
+    expect(reason.message).toContain("failed to allocate IP 10.96.0.77: provided IP is already allocated");
+  });
+
+  it("charges a quota once for each object, and never too much", async () => {
+    await made.create("resourcequotas/few", { spec: { hard: { configmaps: "2" } } });
+    await made.patch("resourcequotas/few/status", { status: { hard: { configmaps: "2" }, used: { configmaps: "0" } } });
+    const all = await Promise.allSettled(["a", "b", "c"].map((name) => made.create(`configmaps/${name}`, {})));
+    expect(all.map(({ status }) => status)).toEqual(["fulfilled", "fulfilled", "rejected"]);
+    expect(made.get("resourcequotas/few").status.used).toEqual({ configmaps: "2" });
+  });
+});
+
+describe("a decision can wait for somebody outside", () => {
+  it("what was asked about is what is stored, whatever is drawn for it", async () => {
+    const { asked, make } = asking(async () => {
+      made.clock.advance(5_000);
+      return "yes";
+    });
+    const service = await make("services/web", { spec: { ports: [{ port: 80 }] } });
+    expect(asked).toHaveLength(1);
+    const { resourceVersion: _, ...metadata } = service.metadata;
+    expect({ ...service, metadata }).toEqual(asked[0]);
+    expect(made.get(`ipaddresses/${service.spec.clusterIP}`).spec.parentRef.name).toBe("web");
+  });
+
+  it("others write in the meantime, and it is decided again on what they wrote", async () => {
+    const { asked, make } = asking(async (object) => {
+      if (asked.length === 1) await made.create("services/other", { spec: { clusterIP: object.spec.clusterIP, ports: [{ port: 80 }] } });
+      return "yes";
+    });
+    const service = await make("services/web", { spec: { ports: [{ port: 80 }] } });
+    const other = made.get("services/other");
+    expect(asked.map((object) => object.spec.clusterIP)).toEqual([other.spec.clusterIP, service.spec.clusterIP]);
+    expect(service.spec.clusterIP).not.toBe(other.spec.clusterIP);
+  });
+
+  it("is refused by what has happened since, by the answer, and by a question that fails", async () => {
+    await made.create("namespaces/short", { spec: { finalizers: ["kubernetes"] } });
+    const late = asking(async () => {
+      await made.remove("namespaces/short");
+      return "yes";
+    });
+    expect(await refusal(late.make("short:configmaps/a", {}))).toMatchObject({ code: 403, message: expect.stringContaining("is being terminated") });
+    expect(await refusal(asking(async () => "no").make("configmaps/a", {}))).toMatchObject({ code: 400, message: "not admitted: no" });
+    const broken = asking(() => Promise.reject(badRequest("nobody is there")));
+    expect(await refusal(broken.make("configmaps/a", {}))).toMatchObject({ message: "nobody is there" });
+    expect([made.has("configmaps/a"), made.has("short:configmaps/a")]).toEqual([false, false]);
+  });
+
+  it("a kind may need somebody else to convert what is stored", async () => {
+    const stored = made.target("configmaps").kind;
+    const known = new Map<string, KubeObject>();
+    const calls: string[] = [];
+    /** Turns the data around, as somebody outside would. */
+    const convert = (way: string) => (object: KubeObject) => {
+      const text = way + JSON.stringify(object);
+      const found = known.get(text);
+      if (found) return found;
+      throw new PendingDecision(async () => {
+        calls.push(way);
+        known.set(text, { ...object, data: { text: [...object.data.text].reverse().join("") } });
+      });
+    };
+    const kind: Kind = { ...stored, storedAs: { kind: stored, toStored: convert("to"), fromStored: convert("from") } };
+    const target = { ...made.target("configmaps/a"), kind };
+    const answer = await create(made.services, made.ctx(), target, { metadata: { name: "a" }, data: { text: "abc" } });
+    expect([answer.object.data, made.get("configmaps/a").data, calls]).toEqual([{ text: "abc" }, { text: "cba" }, ["to", "from"]]);
+    const next = await modify(made.services, made.ctx(), target, (current) => ({ ...current, data: { text: `${current.data.text}d` } }));
+    expect([next.object.data, made.get("configmaps/a").data]).toEqual([{ text: "abcd" }, { text: "dcba" }]);
+  });
+
+  it("ends when the question never stays the same", async () => {
+    let n = 0;
+    const restless: AdmissionPlugin = {
+      name: "Restless",
+      validate: (_attributes, _ctx, services) => void services.answers([{ text: String(n++), ask: async () => "yes" }]),
+    };
+    const services: Services = { ...made.services, admission: createAdmissionChain([restless]) };
+    expect(await refusal(create(services, made.ctx(), made.target("configmaps"), { metadata: { name: "a" } }))).toMatchObject({ code: 504, reason: "Timeout" });
+  });
+});

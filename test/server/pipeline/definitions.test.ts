@@ -1,0 +1,103 @@
+import { describe, expect, it } from "vitest";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { refusal, type World, world } from "./world.js";
+
+const schema = (longest: number) => ({
+  type: "object",
+  properties: {
+    spec: {
+      type: "object",
+      properties: { stops: { type: "array", maxItems: 50, items: { type: "string", maxLength: 20 } }, colour: { type: "string", default: "red" } },
+      "x-kubernetes-validations": [
+        { rule: `!has(self.stops) || size(self.stops) <= ${longest}`, message: "too many stops" },
+        { rule: "self.colour == oldSelf.colour", message: "a line keeps its colour" },
+      ],
+    },
+  },
+});
+
+const definition = (longest = 3) => ({
+  spec: {
+    group: "traffic.example.com",
+    names: { plural: "lines", kind: "Line" },
+    scope: "Namespaced",
+    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: schema(longest) } }],
+  },
+});
+
+const PATH = "customresourcedefinitions/lines.traffic.example.com";
+
+/** Says that a definition's names are accepted, as a controller does; several conditions if wanted. */
+const accept = (made: World, ...types: string[]): Promise<KubeObject> => {
+  const conditions = ["NamesAccepted", ...types].map((type) => ({
+    type,
+    status: "True",
+    lastTransitionTime: "2026-01-01T00:00:00Z",
+    reason: "Test",
+    message: "",
+  }));
+  return made.patch(`${PATH}/status`, { status: { acceptedNames: definition().spec.names, conditions } });
+};
+
+describe("a definition brings its kind", () => {
+  it("from the turn on in which its names are accepted", async () => {
+    const made = await world();
+    await made.create(PATH, definition());
+    const found = () => made.services.kinds.find("traffic.example.com", "v1", "lines");
+    expect(found()).toBeUndefined();
+    await accept(made);
+    expect(found()?.kind).toBe("Line");
+    expect((await made.create("lines/u1", { spec: { stops: ["a"] } })).spec).toEqual({ stops: ["a"], colour: "red" });
+  });
+
+  it("and changes it, with a new schema for the same objects", async () => {
+    const made = await world();
+    await made.create(PATH, definition());
+    await accept(made);
+    const before = made.services.kinds.find("traffic.example.com", "v1", "lines");
+    await made.patch(PATH, { metadata: { labels: { a: "b" } } });
+    expect(made.services.kinds.find("traffic.example.com", "v1", "lines")).toBe(before);
+    await made.patch(PATH, definition(1));
+    expect(made.services.kinds.find("traffic.example.com", "v1", "lines")).not.toBe(before);
+  });
+
+  it("which takes no new objects while the definition is being deleted", async () => {
+    const made = await world();
+    await made.create(PATH, definition());
+    await accept(made);
+    await made.create("lines/u1", {});
+    await made.remove(PATH);
+    expect(await refusal(made.create("lines/u2", {}))).toMatchObject({
+      code: 403,
+      message: 'lines.traffic.example.com "u2" is forbidden: create not allowed while custom resource definition is terminating',
+    });
+    expect((await made.patch("lines/u1", { metadata: { labels: { a: "b" } } })).metadata.labels).toEqual({ a: "b" });
+  });
+});
+
+describe("rules of a schema", () => {
+  it("refuse objects and changes", async () => {
+    const made = await world();
+    await made.create(PATH, definition(1));
+    await accept(made);
+    expect(await refusal(made.create("lines/u1", { spec: { stops: ["a", "b"] } }))).toMatchObject({
+      code: 422,
+      message: 'Line.traffic.example.com "u1" is invalid: spec: Invalid value: too many stops',
+    });
+    await made.create("lines/u1", { spec: { stops: ["a"] } });
+    expect((await refusal(made.patch("lines/u1", { spec: { colour: "blue" } }))).message).toBe(
+      'Line.traffic.example.com "u1" is invalid: spec: Invalid value: a line keeps its colour',
+    );
+  });
+
+  it("warn of what was wrong before and has not changed", async () => {
+    const made = await world();
+    await made.create(PATH, definition(3));
+    await accept(made);
+    await made.create("lines/u1", { spec: { stops: ["a", "b", "c"] } });
+    await made.patch(PATH, definition(1));
+    made.warnings.length = 0;
+    await made.patch("lines/u1", { metadata: { labels: { a: "b" } } });
+    expect(made.warnings).toEqual(["spec: Invalid value: too many stops"]);
+  });
+});

@@ -1,0 +1,42 @@
+import { describe, expect, it } from "vitest";
+import { builtIn } from "../../../api/kinds/schema/schema.js";
+import { deletionFinalizers } from "../../../server/pipeline/delete.js";
+import { dedupOwnerReferences } from "../../../server/pipeline/metadata.js";
+import { mergeScalars } from "../../../server/pipeline/patch/strategic-lists.js";
+import { applyStrategicMergePatch } from "../../../server/pipeline/patch/strategic.js";
+import type { RequestContext } from "../../../server/pipeline/types.js";
+import { growthOf } from "../../support/reads.js";
+
+const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
+const deployment = builtIn("io.k8s.api.apps.v1.Deployment");
+const withContainers = (containers: object[], more: object = {}) => ({ spec: { template: { spec: { containers, ...more } } } });
+const container = (i: number) => ({ name: `c${i}`, image: "a" });
+
+describe("writes: what is twice as long takes twice as long", () => {
+  it("owners of an object", () => {
+    const ctx = { warn: () => {} } as unknown as RequestContext;
+    const make = (count: number) => ({ metadata: { ownerReferences: list(count, (i) => ({ apiVersion: "v1", kind: "Pod", name: "p", uid: `u${i}` })) } });
+    expect(growthOf(make, (object) => dedupOwnerReferences(object, ctx, false))).toBeLessThan(5);
+  });
+
+  it("finalizers of what is deleted", () => {
+    const make = (count: number) => ({ finalizers: list(count, (i) => `a.com/f${i}`) });
+    expect(growthOf(make, (metadata) => deletionFinalizers({}, metadata, {}))).toBeLessThan(5);
+  });
+
+  it.each([
+    ["that are there", (n: number) => withContainers(list(n, container))],
+    ["that are new", (n: number) => withContainers(list(n, (i) => container(-1 - i)))],
+    ["in an order", (n: number) => withContainers(list(n, container), { "$setElementOrder/containers": list(n, (i) => ({ name: `c${i}` })) })],
+    ["that go", (n: number) => withContainers(list(n, (i) => ({ name: `c${i}`, $patch: "delete" })))],
+  ])("a strategic patch of items %s", (_name, patchOf) => {
+    const make = (count: number) => [withContainers(list(count + 1, container)), patchOf(count)] as const;
+    expect(growthOf(make, ([object, patch]) => applyStrategicMergePatch(deployment, object, patch))).toBeLessThan(5);
+  });
+
+  it("plain values are merged as upstream does, each once", () => {
+    expect(mergeScalars(["a", "b", "a", "c", "b"], ["d", "a", "e", "a"])).toEqual(["a", "b", "e", "c", "d"]);
+    expect(mergeScalars(["a", "a", "a"], ["a"])).toEqual(["a"]);
+    expect(mergeScalars(list(50_000, String), list(50_000, String))).toHaveLength(50_000);
+  });
+});

@@ -1,0 +1,35 @@
+import { describe, expect, it } from "vitest";
+import { create } from "../../../server/pipeline/create.js";
+import { world } from "./world.js";
+
+/** In the order of their bytes. The first are in the way of one thing or another in JavaScript. */
+const ODD = ["0", "10", "9", "Ab", "__proto__", "a.b", "constructor"];
+const KEYS = [...ODD, ...Array.from({ length: 5000 }, (_, i) => `k${10_000 + i}`), "toJSON"];
+
+const textOf = (value: string, keys = KEYS): string => `{${keys.map((key) => `"${key}":${value}`).join(",")}}`;
+const entries = (value: string, keys = KEYS): Record<string, string> => JSON.parse(textOf(JSON.stringify(value), keys));
+const fields = (keys: readonly string[]): string => keys.map((key) => `"f:${key}":{}`).join(",");
+
+describe("pipeline: maps with thousands of keys", () => {
+  it.each([
+    ["configmaps", { data: entries("<") }, '"\\u003c"'],
+    ["secrets", { data: entries("QQ==") }, '"QQ=="'],
+    ["secrets", { stringData: entries("A") }, '"QQ=="'],
+  ])("are stored whole and in order, and so is who owns them: %s, %#", async (resource, given, value) => {
+    const { services, ctx, target } = await world();
+    const answer = await create(services, ctx(), target(`${resource}/a`), { metadata: { name: "a" }, ...given });
+    const stored = answer.entry?.bytes.toString();
+    expect(stored).toContain(`"data":${textOf(value)}`);
+    expect(stored).toContain(`"f:data":{".":{},${fields(KEYS)}}`);
+  });
+
+  it("take a patch, and what another manager applies", async () => {
+    const made = await world();
+    await made.create("configmaps/a", { data: entries("v", KEYS.slice(5)) }, { fieldManager: "first" });
+    await made.patch("configmaps/a", { data: { ...entries("w", ODD), k10000: null } }, undefined, { fieldManager: "second" });
+    const applied = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: entries("v", KEYS.slice(ODD.length + 1)) };
+    const { data, metadata } = await made.patch("configmaps/a", applied, "application/apply-patch+yaml", { fieldManager: "third" });
+    expect(Object.entries(data ?? {})).toEqual(Object.entries({ ...entries("w", ODD), ...applied.data }));
+    expect(metadata.managedFields?.map(({ manager }) => manager)).toEqual(["third", "first", "second"]);
+  });
+});

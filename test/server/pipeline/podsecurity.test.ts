@@ -1,0 +1,182 @@
+import { describe, expect, it } from "vitest";
+import type { PodSecuritySettings } from "../../../api/kinds/podsecurity/settings.js";
+import { PREFIX } from "../../../api/kinds/podsecurity/standards.js";
+import { evaluatePodsInNamespace } from "../../../server/pipeline/admission/podsecurity/existing.js";
+import { compilePodSecurityRules } from "../../../server/pipeline/admission/podsecurity/rules.js";
+import type { DecisionServices, RequestContext } from "../../../server/pipeline/types.js";
+import { podSpec, refusal, type World, world } from "./world.js";
+
+const labelled = (labels: Record<string, string | null>) => ({
+  metadata: { labels: Object.fromEntries(Object.entries(labels).map(([key, value]) => [PREFIX + key, value])) },
+});
+const PRIVILEGED = { spec: { containers: [{ name: "c", image: "i", securityContext: { privileged: true } }] } };
+const REFUSED = 'violates PodSecurity "baseline:latest": privileged (container "c" must not set securityContext.privileged=true)';
+
+/** A world with a namespace `team` that has these labels. */
+async function worldWith(labels: Record<string, string>, podSecurity?: PodSecuritySettings): Promise<World> {
+  const made = await world({ admission: { podSecurity } });
+  await made.create("namespaces/team", labelled(labels));
+  await made.create("team:serviceaccounts/default", {});
+  made.warnings.length = 0;
+  return made;
+}
+
+/** The audit annotations of one request, without their prefix. */
+async function notes(ask: (changes: { annotate(key: string, value: string): void }) => Promise<unknown>): Promise<Record<string, string>> {
+  const found: Record<string, string> = {};
+  await ask({
+    annotate(key, value) {
+      found[key.replace(PREFIX, "")] = value;
+    },
+  }).catch(() => {});
+  return found;
+}
+
+describe("Pod Security: pods", () => {
+  it("are refused by what their namespace enforces, and looked at again when they get other images", async () => {
+    const made = await worldWith({ enforce: "baseline" });
+    expect(await refusal(made.create("team:pods/a", PRIVILEGED))).toMatchObject({
+      code: 403,
+      reason: "Forbidden",
+      message: `pods "a" is forbidden: ${REFUSED}`,
+      details: { name: "a", kind: "pods" },
+    });
+    const drawn = await refusal(made.create("team:pods", { metadata: { generateName: "a-" }, ...PRIVILEGED }));
+    expect(drawn.message).toMatch(/^pods "a-[a-z0-9]{5}" is forbidden: violates/);
+    await made.create("team:pods/b", { spec: podSpec });
+    const debug = { spec: { ephemeralContainers: [{ name: "d", image: "i", securityContext: { privileged: true } }] } };
+    const strategic = "application/strategic-merge-patch+json";
+    expect((await refusal(made.patch("team:pods/b/ephemeralcontainers", debug, strategic))).message).toContain('privileged (container "d"');
+
+    await made.create("pods/old", PRIVILEGED);
+    await made.patch("namespaces/default", labelled({ enforce: "baseline" }));
+    await made.patch("pods/old", { metadata: { labels: { a: "b" } } });
+    const other = { spec: { containers: [{ name: "c", image: "j" }] } };
+    expect((await refusal(made.patch("pods/old", other, strategic))).message).toBe(`pods "old" is forbidden: ${REFUSED}`);
+  });
+
+  it("are refused to controllers, too", async () => {
+    const made = await worldWith({ enforce: "baseline" });
+    expect((await refusal(made.create("team:pods/a", PRIVILEGED, { trusted: true }))).message).toContain(REFUSED);
+  });
+
+  it("bring warnings and notes in the audit log", async () => {
+    const made = await worldWith({ enforce: "baseline", "enforce-version": "v1.30", warn: "restricted", audit: "restricted" });
+    const found = await notes((changes) => made.create("team:pods/a", { spec: podSpec }, changes));
+    expect(made.warnings).toEqual([
+      'would violate PodSecurity "restricted:latest": allowPrivilegeEscalation != false (container "c" must set securityContext.allowPrivilegeEscalation=false), unrestricted capabilities (container "c" must set securityContext.capabilities.drop=["ALL"]), runAsNonRoot != true (pod or container "c" must set securityContext.runAsNonRoot=true), seccompProfile (pod or container "c" must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost")',
+    ]);
+    expect(found).toEqual({ "enforce-policy": "baseline:v1.30", "audit-violations": made.warnings[0] });
+    // who is refused is not warned as well
+    const refused = await notes((changes) => made.create("team:pods/b", PRIVILEGED, changes));
+    expect(refused["audit-violations"]).toMatch(/^would violate PodSecurity "restricted:latest": privileged \(/);
+    expect(made.warnings).toHaveLength(1);
+    expect(await notes((changes) => made.create("pods/c", PRIVILEGED, changes))).toEqual({ "enforce-policy": "privileged:latest" });
+  });
+});
+
+const template = { metadata: { labels: { a: "b" } }, ...PRIVILEGED };
+const selector = { matchLabels: { a: "b" } };
+const job = { template: { ...template, spec: { ...template.spec, restartPolicy: "Never" } } };
+const TEMPLATES: Readonly<Record<string, object>> = {
+  deployments: { spec: { selector, template } },
+  replicasets: { spec: { selector, template } },
+  statefulsets: { spec: { selector, template } },
+  daemonsets: { spec: { selector, template } },
+  replicationcontrollers: { spec: { selector: { a: "b" }, template } },
+  podtemplates: { template },
+  jobs: { spec: job },
+  cronjobs: { spec: { schedule: "* * * * *", jobTemplate: { spec: job } } },
+};
+
+describe("Pod Security: templates of pods", () => {
+  it.each(Object.entries(TEMPLATES))("%s are accepted with a warning", async (resource, body) => {
+    const made = await worldWith({ enforce: "baseline" });
+    await made.create(`team:${resource}/a`, body as Record<string, unknown>);
+    expect(made.warnings).toEqual([REFUSED.replace("violates", "would violate")]);
+  });
+});
+
+describe("Pod Security: labels of namespaces", () => {
+  it("have to say something, unless they were there before", async () => {
+    const made = await world();
+    const text = `metadata.labels[${PREFIX}enforce]: Invalid value: "x": must be one of privileged, baseline, restricted`;
+    expect(await refusal(made.create("namespaces/a", labelled({ enforce: "x" })))).toMatchObject({ code: 422, message: `Namespace "a" is invalid: ${text}` });
+    expect((await refusal(made.patch("namespaces/default", labelled({ enforce: "x" })))).message).toContain(text);
+
+    const unchecked = await world({ admission: { disable: ["PodSecurity"] } });
+    await unchecked.create("namespaces/a", labelled({ enforce: "x" }));
+    expect(unchecked.has("namespaces/a")).toBe(true);
+  });
+
+  it("bring warnings of the pods that are there when they ask for more than before", async () => {
+    const made = await worldWith({});
+    const owner = (uid: string) => ({ ownerReferences: [{ apiVersion: "apps/v1", kind: "ReplicaSet", name: uid, uid, controller: true }] });
+    for (const [name, metadata] of [
+      ["b", {}],
+      ["a", owner("1")],
+      ["c", owner("1")],
+    ] as const)
+      await made.create(`team:pods/${name}`, { metadata, ...PRIVILEGED });
+    await made.create("team:pods/d", { spec: { hostPID: true, ...podSpec } });
+    const tell = async (labels: Record<string, string | null>): Promise<string[]> => {
+      made.warnings.length = 0;
+      await made.patch("namespaces/team", labelled(labels));
+      return [...made.warnings];
+    };
+    const found = (standard: string) => [
+      `existing pods in namespace "team" violate the new PodSecurity enforce level "${standard}"`,
+      "a (and 2 other pods): privileged",
+      "d: host namespaces",
+    ];
+    expect(await tell({ enforce: "baseline" })).toEqual(found("baseline:latest"));
+    expect(await tell({ audit: "restricted" })).toEqual([]);
+    expect(await tell({ "enforce-version": "v1.20" })).toEqual(found("baseline:v1.20"));
+    expect(await tell({ enforce: "privileged" })).toEqual([]);
+    expect((await tell({ enforce: "restricted" }))[1]).toMatch(/^a \(and 2 other pods\): privileged, allowPrivilegeEscalation != false, /);
+    expect(await tell({ enforce: "baseline" })).toEqual([]);
+  });
+
+  it("are compared with so many pods, and for so long", async () => {
+    const made = await worldWith({});
+    const pods = Array.from({ length: 3002 }, (_, i) => ({ key: "", revision: 1, created: 1, memo: { metadata: { name: `p-${i}` }, spec: podSpec } }));
+    const services = { kinds: made.services.kinds, store: { list: () => ({ entries: pods }) } } as unknown as DecisionServices;
+    const warnings = (changes?: Partial<RequestContext>) =>
+      evaluatePodsInNamespace(compilePodSecurityRules({}), "team", { level: "baseline", version: "latest" }, made.ctx(changes), services);
+    expect(warnings()).toEqual(["new PodSecurity enforce level only checked against the first 3000 of 3002 existing pods"]);
+    const patience = { until: performance.now(), over: () => new Error() };
+    expect(warnings({ deadline: patience })).toEqual(["new PodSecurity enforce level only checked against the first 1 of 3002 existing pods"]);
+  });
+});
+
+describe("Pod Security: exemptions", () => {
+  const exemptions = { usernames: ["zoe"], namespaces: ["team"], runtimeClasses: ["vm"] };
+  const zoe = { user: { name: "zoe", groups: ["system:masters"] } };
+
+  it("are for users, namespaces and runtime classes", async () => {
+    const made = await worldWith({ enforce: "baseline" }, { exemptions });
+    await made.patch("namespaces/default", labelled({ enforce: "baseline" }));
+    await made.create("runtimeclasses/vm", { handler: "vm" });
+    expect(await notes((changes) => made.create("team:pods/a", PRIVILEGED, changes))).toEqual({ exempt: "namespace" });
+    expect(await notes((changes) => made.create("pods/b", PRIVILEGED, { ...changes, ...zoe }))).toEqual({ exempt: "user" });
+    const vm = { spec: { runtimeClassName: "vm", ...PRIVILEGED.spec } };
+    expect(await notes((changes) => made.create("pods/c", vm, changes))).toEqual({ exempt: "runtimeClass" });
+    expect(["team:pods/a", "pods/b", "pods/c"].every(made.has)).toBe(true);
+    expect((await refusal(made.create("pods/d", PRIVILEGED))).code).toBe(403);
+  });
+
+  it("make labels useless, of which their namespace warns", async () => {
+    const made = await world({ admission: { podSecurity: { exemptions } } });
+    await made.create("namespaces/team", labelled({ enforce: "baseline", "audit-version": "v1.20" }));
+    await made.patch("namespaces/team", labelled({ enforce: "restricted", audit: "baseline" }));
+    const ignored = (policy: string) => `namespace "team" is exempt from Pod Security, and the policy (${policy}) will be ignored`;
+    expect(made.warnings).toEqual([ignored("enforce=baseline:latest"), ignored("enforce=restricted:latest, audit=baseline:v1.20")]);
+  });
+
+  it("stand beside defaults for namespaces without labels", async () => {
+    const made = await worldWith({ enforce: "privileged" }, { defaults: { enforce: "baseline" } });
+    expect((await refusal(made.create("pods/a", PRIVILEGED))).message).toContain(REFUSED);
+    await made.create("team:pods/a", PRIVILEGED);
+    expect(made.has("team:pods/a")).toBe(true);
+  });
+});

@@ -1,0 +1,33 @@
+import { describe, expect, it } from "vitest";
+import { createClient } from "../../../client/index.js";
+import type { StoreEvent } from "../../../storage/store.js";
+import { world } from "./world.js";
+
+const MAPS = { group: "", version: "v1", resource: "configmaps" };
+
+describe("work that writes have in common", () => {
+  it("leaves a tombstone with the revision of the deletion, whatever the object says of versions", async () => {
+    const { services } = await world();
+    const maps = createClient(services).resource(MAPS);
+    const data = { resourceVersion: String(services.store.revision + 1) };
+    const made = await maps.create("default", { metadata: { name: "a", annotations: data }, data });
+    expect(made.metadata.resourceVersion).toBe(data.resourceVersion);
+    const events: StoreEvent[] = [];
+    services.store.watch({ prefix: "/registry/configmaps/", after: services.store.revision, onEvents: (some) => void events.push(...some) });
+    await maps.delete("default", "a");
+    const { kind: _, apiVersion: __, ...stored } = made;
+    expect(events[0].entry.bytes.toString()).toBe(JSON.stringify({ ...stored, metadata: { ...stored.metadata, resourceVersion: String(events[0].revision) } }));
+  });
+
+  it("gives similar objects the same managed fields after the same change, and others after another one", async () => {
+    const { services } = await world();
+    const maps = createClient(services).resource(MAPS);
+    const owned: unknown[] = [];
+    for (const [name, key] of Object.entries({ a: "x", b: "x", c: "y" })) {
+      await maps.create("default", { metadata: { name }, data: { first: "1" } });
+      const { metadata } = await maps.patch("default", name, "application/merge-patch+json", { data: { [key]: "2" } });
+      owned.push(metadata.managedFields?.[0].fieldsV1);
+    }
+    expect(owned).toEqual(["f:x", "f:x", "f:y"].map((field) => ({ "f:data": { ".": {}, "f:first": {}, [field]: {} } })));
+  });
+});

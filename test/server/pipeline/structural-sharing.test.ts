@@ -1,0 +1,48 @@
+import { describe, expect, it } from "vitest";
+import { RawText } from "../../../api/machinery/exact.js";
+import { shareParts } from "../../../server/pipeline/structural-sharing.js";
+
+/** A pod of a set, as it is parsed. */
+const pod = (i: number) => ({
+  metadata: { name: `web-${i}`, labels: { app: "web" } },
+  spec: {
+    volumes: [{ name: `token-${i}`, projected: { sources: [{ serviceAccountToken: { expirationSeconds: 3607, path: "token" } }] } }],
+    tolerations: [{ key: "a", operator: "Exists" }],
+  },
+});
+
+describe("parsed objects that rest", () => {
+  it("have in common what they say alike, and say the same as before", () => {
+    const [first, second] = [pod(0), pod(1)];
+    shareParts(second, first);
+    expect([first, second]).toEqual([pod(0), pod(1)]);
+    expect(second.metadata.labels).toBe(first.metadata.labels);
+    expect(second.spec.tolerations).toBe(first.spec.tolerations);
+    expect(second.spec.volumes[0].projected).toBe(first.spec.volumes[0].projected);
+    expect(second.spec).not.toBe(first.spec);
+  });
+
+  it.each([
+    ["a number and its text", { a: 1 }, { a: "1" }],
+    ["a list and a map", { a: ["x"] }, { a: { 0: "x" } }],
+    ["keys in another order, which is that of the bytes", { a: { b: 1, c: 2 } }, { a: { c: 2, b: 1 } }],
+    ["what a text seems to say", { a: { b: "c" } }, { a: 'b"1' }],
+    ["null and nothing", { a: { b: null } }, { a: { b: undefined } }],
+    ["empty ones", { a: [] }, { a: {} }],
+    ["text that is kept as it is", { a: new RawText("{}") }, { a: new RawText("{}") }],
+  ])("keep apart: %s", (_, one: { a: unknown }, other: { a: unknown }) => {
+    const [a, b] = [one.a, other.a];
+    expect(shareParts(other, one)).toBe(false);
+    expect(one.a).toBe(a);
+    expect(other.a).toBe(b);
+    expect(other).not.toBe(one);
+  });
+
+  it("what is frozen stays as it is", () => {
+    const frozen = Object.freeze({ a: { b: 1 } });
+    const own = frozen.a;
+    shareParts({ c: frozen }, { c: { a: { b: 1 }, d: 2 } });
+    expect(frozen.a).toBe(own);
+    expect(frozen).toEqual({ a: { b: 1 } });
+  });
+});

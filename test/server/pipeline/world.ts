@@ -1,0 +1,149 @@
+/** One cluster's pipeline over a store in memory: no wire, no controllers, time under control. */
+import { cloneJson } from "../../../api/machinery/exact.js";
+import { seededRandom, randomUuid } from "../../../cluster/components/random.js";
+import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
+import type { Kind } from "../../../api/kinds/kind.js";
+import type { KubeObject } from "../../../api/kinds/object.js";
+import { type ApiServer, createApiServer, type HttpOptions } from "../../../server/apiserver.js";
+import type { Authenticator } from "../../../server/auth/authenticator.js";
+import { ADMIN } from "../../../server/auth/tokens.js";
+import { ApiError, type Status } from "../../../server/errors.js";
+import type { AdmissionSettings } from "../../../server/pipeline/admission/plugin-flags.js";
+import { create } from "../../../server/pipeline/create.js";
+import { type DeleteParameters, remove } from "../../../server/pipeline/delete.js";
+import { get } from "../../../server/pipeline/get.js";
+import { type PatchType, patch } from "../../../server/pipeline/patch.js";
+import { put } from "../../../server/pipeline/put.js";
+import { DEFAULT_RANGES, type ServiceRanges } from "../../../server/pipeline/resources/services.js";
+import type { RequestContext, Services, RequestTarget } from "../../../server/pipeline/types.js";
+import { decidingTwice } from "./stores.js";
+import { openStore } from "../../../storage/index.js";
+import type { Store } from "../../../storage/store.js";
+
+/** Where the clock of every world stands at first. */
+export const START = Date.parse("2026-01-02T03:04:05Z");
+
+export interface World {
+  readonly server: ApiServer;
+  readonly services: Services;
+  readonly store: Store;
+  readonly clock: ManualClock;
+  /** What the requests so far were warned of. */
+  readonly warnings: string[];
+  ctx(changes?: Partial<RequestContext>): RequestContext;
+  /** `pods/web-0` in default, `kube-system:pods/web-0`, `nodes/n`; `pods/web-0/status` for a view. */
+  target(path: string): RequestTarget;
+  create(path: string, object: Record<string, unknown>, changes?: Partial<RequestContext>): Promise<KubeObject>;
+  put(path: string, object: KubeObject, changes?: Partial<RequestContext>): Promise<KubeObject>;
+  patch(path: string, body: unknown, type?: PatchType, changes?: Partial<RequestContext>): Promise<KubeObject>;
+  remove(path: string, options?: DeleteParameters, changes?: Partial<RequestContext>): Promise<KubeObject>;
+  get(path: string): KubeObject;
+  /** Whether the store holds it. */
+  has(path: string): boolean;
+}
+
+export interface WorldOptions {
+  readonly ranges?: ServiceRanges;
+  readonly seed?: number;
+  /** Default: a store in memory. One that has been a world's before goes on where that ended; it needs another seed, or uids come twice. */
+  readonly file?: string;
+  readonly clock?: ManualClock;
+  /** Who asks over HTTP; default: the administrator. */
+  readonly authenticator?: Authenticator;
+  readonly admission?: AdmissionSettings;
+  /** Default: a store that decides every write twice. */
+  store?(store: Store): Store;
+}
+
+const EVERYBODY_IS_ADMIN: Authenticator = { request: () => ADMIN, token: (_, audiences) => ({ user: ADMIN, audiences }) };
+
+/** A world with the namespaces `default` and `kube-system`, each with its account `default`. */
+export async function world(options: WorldOptions = {}): Promise<World> {
+  const clock = options.clock ?? manualClock(START);
+  const store = (options.store ?? decidingTwice)(openStore({ file: options.file ?? ":memory:" }));
+  const random = seededRandom(options.seed ?? 1);
+  const { authenticator = EVERYBODY_IS_ADMIN } = options;
+  const server = createApiServer({ store, clock, random, uid: () => randomUuid(random), authenticator, ranges: options.ranges, admission: options.admission });
+  const { services } = server;
+  const warnings: string[] = [];
+  const ctx = (changes: Partial<RequestContext> = {}): RequestContext => ({
+    user: ADMIN,
+    userAgent: "test/1",
+    fieldManager: "",
+    dryRun: false,
+    fieldValidation: "Warn",
+    warn(text) {
+      if (!warnings.includes(text)) warnings.push(text);
+    },
+    ...changes,
+  });
+  const target = (path: string): RequestTarget => {
+    const [, namespace = "default", resource = "", name = "", subresource = ""] = /^(?:([^:/]*):)?([^/]+)\/?([^/]*)\/?(.*)$/.exec(path) ?? [];
+    const kind = services.kinds.all.find((k) => k.resource === resource) as Kind;
+    return { kind, namespace: kind.namespaced ? namespace : "", name, subresource };
+  };
+  const made: World = {
+    server,
+    services,
+    store,
+    clock,
+    warnings,
+    ctx,
+    target,
+    create: async (path, object, changes) => {
+      const at = target(path);
+      const body = cloneJson({ metadata: {}, ...object }) as KubeObject;
+      if (at.name) body.metadata.name = at.name;
+      return (await create(services, ctx(changes), at, body)).object;
+    },
+    put: async (path, object, changes) => (await put(services, ctx(changes), target(path), cloneJson(object))).object,
+    patch: async (path, body, type = "application/merge-patch+json", changes = {}) => {
+      const given = type === "application/apply-patch+yaml" ? { force: false, manager: changes.fieldManager } : {};
+      return (await patch(services, ctx(changes), target(path), { type, body, ...given })).object;
+    },
+    remove: async (path, deletion = {}, changes = {}) => (await remove(services, ctx(changes), target(path), deletion)).object,
+    get: (path) => get(services, target(path)).object,
+    has: (path) => {
+      try {
+        get(services, target(path));
+        return true;
+      } catch {
+        return false;
+      }
+    },
+  };
+  if (made.has("namespaces/default")) return made;
+  const { clusterIPs } = options.ranges ?? DEFAULT_RANGES;
+  await made.create("servicecidrs/kubernetes", { spec: { cidrs: [clusterIPs] } });
+  for (const name of ["default", "kube-system"]) {
+    await made.create(`namespaces/${name}`, {});
+    await made.create(`${name}:serviceaccounts/default`, {});
+  }
+  return made;
+}
+
+/** The Status of what a promise was refused with. */
+export async function refusal(promise: Promise<unknown>): Promise<Status> {
+  try {
+    await promise;
+  } catch (error) {
+    if (error instanceof ApiError) return error.status;
+    throw error;
+  }
+  throw new Error("was not refused");
+}
+
+/** The HTTP side of a world, to be asked with `inject`; `internal` collects the errors that are ours. */
+export function appOf(made: World, options: Partial<HttpOptions> = {}) {
+  const internal: { readonly error: unknown; readonly url: string }[] = [];
+  const app = made.server.http({
+    clock: made.clock,
+    address: () => "127.0.0.1:6443",
+    ready: () => true,
+    onInternalError: (error, request) => internal.push({ error, url: `${request.method} ${request.url}` }),
+    ...options,
+  });
+  return { app, internal };
+}
+
+export const podSpec = { containers: [{ name: "c", image: "nginx" }] };

@@ -1,0 +1,63 @@
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { shareParts } from "../../server/pipeline/structural-sharing.js";
+import { StoredEntry } from "../../storage/entry.js";
+import { ChangeEvent } from "../../storage/event.js";
+import { openStore } from "../../storage/index.js";
+import { EntryShrinker } from "../../storage/entry-shrinker.js";
+
+const FORM = { text: (memo: unknown) => JSON.stringify(memo), share: shareParts };
+const labelsOf = (entry: StoredEntry): unknown => (entry.memo as { labels: unknown }).labels;
+
+/** Open entries just above their limit, which wait for a pause. `searches` counts their searches for entries to close. */
+function waitingForPause(): { readonly open: EntryShrinker; searches: number } {
+  const waiting = { open: new EntryShrinker(100), searches: 0 };
+  const memo = "x".repeat(150);
+  const entry = new StoredEntry("/registry/pods/a", 2, 2, { bytes: JSON.stringify(memo), memo, form: FORM });
+  waiting.open.take([new ChangeEvent("put", entry, undefined)], () => {
+    waiting.searches++;
+    return [entry];
+  });
+  return waiting;
+}
+
+afterEach(() => void vi.useRealTimers());
+
+describe("storage: open entries", () => {
+  it("are searched in a pause, also while a test has fake timers, and not after their store is closed", async () => {
+    const [stopped, going] = [waitingForPause(), waitingForPause()];
+    stopped.open.stop();
+    vi.useFakeTimers();
+    await vi.waitFor(() => expect(going.searches).toBeGreaterThan(0), { timeout: 60_000 });
+    expect(stopped.searches).toBe(0);
+  });
+
+  it("stay parsed although no client watches them, unlike entries that cannot be closed", async () => {
+    const store = openStore({ file: ":memory:" });
+    const forms = { open: FORM, other: undefined, next: undefined };
+    for (const [name, form] of Object.entries(forms))
+      await store.write(`/registry/pods/${name}`, () => ({ action: "put", encode: () => ({ bytes: "{}", memo: {}, form }) }));
+    expect(["open", "other"].map((name) => store.get(`/registry/pods/${name}`)?.memo)).toEqual([{}, undefined]);
+    await store.close();
+  });
+
+  it("are closed one commit after their own once many have been closed, and keep their bytes", async () => {
+    const open = new EntryShrinker(100, 3);
+    const live: StoredEntry[] = [];
+    const commit = (): StoredEntry => {
+      const memo = { name: `pod-${live.length}`, labels: { app: "web" } };
+      const entry = new StoredEntry(`/registry/pods/${memo.name}`, live.length + 2, 2, { bytes: JSON.stringify(memo), memo, form: FORM });
+      live.push(entry);
+      open.take([new ChangeEvent("put", entry, undefined)], () => live);
+      return entry;
+    };
+    const [first] = [commit(), commit()];
+    expect(first.isShrinkable).toBe(true);
+    for (let i = 0; i < 20; i++) commit();
+    await vi.waitFor(() => expect(first.isShrinkable).toBe(false), { interval: 1, timeout: 60_000 });
+    const [a, b, c] = [commit(), commit(), commit()];
+    expect([a, b, c].map(({ isShrinkable: isOpen }) => isOpen)).toEqual([false, false, true]);
+    expect(labelsOf(b)).toBe(labelsOf(a));
+    b.dropParsed();
+    expect(b.bytes.toString()).toBe('{"name":"pod-23","labels":{"app":"web"}}');
+  });
+});

@@ -1,0 +1,183 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { generateCertificates } from "../../../server/auth/ca.js";
+import { buildOnce, run } from "../../cli/mockube.js";
+import { type Suite, startSuite } from "./player.js";
+
+let dir: string;
+let assets: string;
+let certificates: string;
+
+beforeAll(async () => {
+  dir = mkdtempSync(path.join(os.tmpdir(), "mockube envtest-"));
+  assets = path.join(dir, "bin");
+  execFileSync(path.join(buildOnce(), "mockube"), ["envtest-assets", assets]);
+  certificates = path.join(dir, "certificates");
+  mkdirSync(certificates);
+  const { ca, server } = await generateCertificates(["localhost"], ["127.0.0.1"], Date.now());
+  const files = {
+    "apiserver.crt": server.cert,
+    "apiserver.key": server.key,
+    "client-cert-auth-ca.crt": ca.cert,
+    "sa-signer.crt": ca.cert,
+    "sa-signer.key": ca.key,
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(certificates, name), text);
+  writeFileSync(path.join(dir, "tokens"), 'secret,admin,1,"system:masters"\n');
+});
+afterAll(() => rmSync(dir, { recursive: true, force: true }));
+
+/** With our folder as the temporary one, and a user who may do everything. */
+const suite = (flags: readonly string[] = [], env: NodeJS.ProcessEnv = {}): Promise<Suite> =>
+  startSuite(assets, certificates, [`--token-auth-file=${dir}/tokens`, ...flags], { TMPDIR: dir, ...env });
+
+function isAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
+
+const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
+
+describe("mockube envtest-assets", () => {
+  it("prints the folder, and can be repeated", async () => {
+    const { stdout, code } = await run(["envtest-assets", "some where"], { cwd: dir });
+    expect([code, stdout]).toEqual([0, `${path.join(dir, "some where")}\n`]);
+    expect(readdirSync(path.join(dir, "some where"))).toEqual(["etcd", "kube-apiserver", "kubectl"]);
+    expect((await run(["envtest-assets", "some where"], { cwd: dir })).code).toBe(0);
+  });
+  it("explains a folder that is none", async () => {
+    writeFileSync(path.join(dir, "file"), "");
+    expect((await run(["envtest-assets", "file"], { cwd: dir })).stderr).toMatch(/file is not a folder/);
+  });
+  it("leaves real programs alone", async () => {
+    const kubectl = path.join(dir, "downloaded/kubectl");
+    mkdirSync(path.dirname(kubectl));
+    writeFileSync(kubectl, "real");
+    const { code, stderr } = await run(["envtest-assets", "downloaded"], { cwd: dir });
+    expect([code, stderr]).toEqual([1, `mockube: ${kubectl} is there already, and is not mockube's: choose another folder, or delete it first\n`]);
+    expect([readdirSync(path.dirname(kubectl)), readFileSync(kubectl, "utf8")]).toEqual([["kubectl"], "real"]);
+  });
+  it.each([
+    ["kube-apiserver", /^ {6}--secure-port/m],
+    ["etcd", /^ +--data-dir/m],
+  ])("%s --help exits with 0", (name, shown) => {
+    const help = execFileSync(path.join(assets, name), ["--help"], { encoding: "utf8" });
+    expect(help).toMatch(shown);
+    // envtest would pass it
+    expect(help).not.toMatch(/^\s*--insecure-port/m);
+  });
+  it("etcd and kube-apiserver say which version they stand for", () => {
+    const versions = ["etcd", "kube-apiserver"].map((name) => execFileSync(path.join(assets, name), ["--version"], { encoding: "utf8" }));
+    expect(versions).toEqual(["etcd Version: 3.6.5\n", "Kubernetes v1.36.3\n"]);
+  });
+  it("says what to do where mockube has gone", () => {
+    const moved = path.join(dir, "moved");
+    const text = execFileSync("sed", ["s#^main=.*#main=/gone/main.js#", path.join(assets, "etcd")], { encoding: "utf8" });
+    writeFileSync(moved, text, { mode: 0o755 });
+    expect(() => execFileSync(moved, [], { env: { PATH: "/usr/bin:/bin" }, stdio: "pipe" })).toThrow(
+      /mockube is no longer at .*run `mockube envtest-assets` again/,
+    );
+  });
+  it("kubectl is the first on the PATH that is none of these scripts", async () => {
+    const places = ["other", "real"].map((name) => path.join(dir, name));
+    await run(["envtest-assets", places[0]], { env: { PATH: process.env.PATH } });
+    mkdirSync(places[1]);
+    writeFileSync(path.join(places[1], "kubectl"), '#!/bin/sh\necho "real $*"\n', { mode: 0o755 });
+    const PATH = `${assets}:${places.join(":")}:${process.env.PATH}`;
+    await run(["envtest-assets", path.join(dir, "third")], { env: { PATH } });
+    expect(execFileSync(path.join(dir, "third/kubectl"), ["get", "a b"], { encoding: "utf8" })).toBe("real get a b\n");
+  });
+});
+
+describe("a control plane for envtest", () => {
+  it("starts with its flags, answers, and ends with code 0", async () => {
+    const there = await suite();
+    expect((await there.ask("GET", "/api/v1/namespaces/default/services/kubernetes")).body.spec.clusterIP).toBe("10.0.0.1");
+    // no ServiceAccount is needed, and nobody makes one
+    const pod = { metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "web" }] } };
+    expect((await there.ask("POST", "/api/v1/namespaces/default/pods", pod)).code).toBe(201);
+    expect((await there.ask("GET", "/api/v1/nodes")).body.items).toEqual([]);
+    expect(await there.stop()).toEqual([0, 0]);
+    expect([there.stderr(), there.pids.filter(isAlive)]).toEqual(["", []]);
+  });
+  it("is the version of Kubernetes that its folder was made for", async () => {
+    const older = path.join(dir, "older");
+    expect((await run(["envtest-assets", older, "--kubernetes-version", "1.32"])).stderr).toContain("mockube has the versions 1.33, 1.34, 1.35, 1.36");
+    await run(["envtest-assets", older, "--kubernetes-version", "1.33"]);
+    const there = await startSuite(older, certificates, [`--token-auth-file=${dir}/tokens`], { TMPDIR: dir });
+    expect((await there.ask("GET", "/version")).body.minor).toBe("33");
+    expect(await there.stop()).toEqual([0, 0]);
+  });
+  it("has its objects when it is started again on the same folder", async () => {
+    const env = { DATA_DIR: path.join(dir, "data") };
+    const first = await suite([], env);
+    await first.ask("POST", CONFIG_MAPS, { metadata: { name: "kept" } });
+    await first.stop();
+    const second = await suite([], env);
+    expect((await second.ask("GET", `${CONFIG_MAPS}/kept`)).code).toBe(200);
+    await second.stop();
+  });
+  it("signs tokens and writes an audit log, as its flags say", async () => {
+    const policy = path.join(dir, "policy.yaml");
+    writeFileSync(policy, "apiVersion: audit.k8s.io/v1\nkind: Policy\nomitStages: [RequestReceived]\nrules: [{level: Metadata, users: [admin]}]\n");
+    const there = await suite([`--audit-log-path=${dir}/audit.log`, `--audit-policy-file=${policy}`]);
+    await there.ask("GET", `${CONFIG_MAPS}/none`);
+    await there.ask("POST", "/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "robot" } });
+    const { body } = await there.ask("POST", "/api/v1/namespaces/default/serviceaccounts/robot/token", { spec: {} });
+    expect(JSON.parse(Buffer.from(body.status.token.split(".")[1], "base64url").toString()).iss).toBe(`${there.url}/`);
+    await there.stop();
+    const events = readFileSync(path.join(dir, "audit.log"), "utf8")
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line));
+    expect(events.map(({ verb, user }) => `${user.username} ${verb}`)).toEqual(["admin get", "admin create", "admin create"]);
+  });
+  it("MOCKUBE_CONTROLLERS starts some", async () => {
+    const there = await suite([], { MOCKUBE_CONTROLLERS: "gc, namespace" });
+    await there.ask("POST", "/api/v1/namespaces", { metadata: { name: "going" } });
+    await there.ask("DELETE", "/api/v1/namespaces/going");
+    await expect.poll(async () => (await there.ask("GET", "/api/v1/namespaces/going")).code).toBe(404);
+    // nobody needs any
+    expect((await there.ask("GET", "/api/v1/nodes")).body.items).toEqual([]);
+    await there.stop();
+  });
+  it("MOCKUBE_CONTROLLERS=all lets pods run", async () => {
+    const there = await suite([], { MOCKUBE_CONTROLLERS: "all" });
+    const pod = { metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "nginx" }] } };
+    await there.ask("POST", "/api/v1/namespaces/default/pods", pod);
+    await expect.poll(async () => (await there.ask("GET", "/api/v1/namespaces/default/pods/web")).body.status.phase).toBe("Running");
+    await there.stop();
+  });
+  it.each([
+    [["--insecure-port=0"], /^Error: unknown flag: --insecure-port\n$/],
+    [["--disable-admission-plugins=Webhooks"], /"command failed" err="disable-admission-plugins plugin \\"Webhooks\\" is unknown"\n$/],
+    [["--service-cluster-ip-range=here"], /err="service-cluster-ip-range\[0\] is not a valid cidr"\n$/],
+  ])("refuses %j in upstream's words", async (flags, expected) => {
+    const there = (await suite(flags)) as unknown as { failed: string; code: number; stderr(): string; stop(): void };
+    expect([there.failed, there.code]).toEqual(["kube-apiserver", 1]);
+    expect(there.stderr()).toMatch(expected);
+    there.stop();
+  });
+  it("leaves no process and no folder of envtest's when the suite is killed", async () => {
+    const env = { DATA_DIR: path.join(dir, "own") };
+    const killed = await Promise.all([suite(), suite(), suite([], env)]);
+    for (const { pid } of killed) process.kill(pid, "SIGKILL");
+    await expect.poll(() => killed.flatMap(({ pids }) => pids).filter(isAlive)).toEqual([]);
+    expect(killed.flatMap(({ folders }) => folders).filter(existsSync)).toEqual([]);
+    // envtest did not make this one
+    expect(existsSync(env.DATA_DIR)).toBe(true);
+  });
+  it.each([0, 1])("nor when one of the programs is killed with it", async (which) => {
+    const there = await suite();
+    process.kill(there.pids[which], "SIGKILL");
+    process.kill(there.pid, "SIGKILL");
+    await expect.poll(() => there.pids.filter(isAlive)).toEqual([]);
+    expect(there.folders.filter(existsSync)).toEqual([]);
+  });
+});

@@ -1,0 +1,43 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, utimesSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { removeLeftovers } from "../../../testing/envtest/leftovers.js";
+import { servingCertificates } from "../../../testing/envtest/serving-certs.js";
+
+let dir: string;
+beforeEach(() => {
+  dir = mkdtempSync(path.join(os.tmpdir(), "mockube-leftovers-"));
+});
+afterEach(() => rmSync(dir, { recursive: true, force: true }));
+
+describe("the folder for the certificate of envtest's webhooks", () => {
+  const SEEN = 1_000_000;
+  it.each([
+    ["the one that was made then", { "envtest-serving-certs-1": 30, "envtest-serving-certs-2": -5000 }, 60_000, ["envtest-serving-certs-1"]],
+    ["none where there are two", { "envtest-serving-certs-1": 30, "envtest-serving-certs-2": 200, k8s_test_framework_8: 0 }, 60_000, []],
+    ["none that somebody else made", { "serving-certs-1": 30, "envtest-serving-certs-mine": 30 }, 60_000, []],
+    ["none of a suite that may not have made it yet", { "envtest-serving-certs-1": 30, k8s_test_framework_8: 0 }, 40, []],
+    ["also one that was just made, where no other suite starts", { "envtest-serving-certs-1": 30, k8s_test_framework_7: 0 }, 40, ["envtest-serving-certs-1"]],
+  ])("is %s", async (_, folders, age, expected) => {
+    for (const [name, after] of Object.entries(folders)) {
+      mkdirSync(path.join(dir, name));
+      utimesSync(path.join(dir, name), new Date(SEEN + after), new Date(SEEN + after));
+    }
+    expect((await servingCertificates(SEEN, SEEN + age, [path.join(dir, "k8s_test_framework_7")], dir)).map((folder) => path.basename(folder))).toEqual(
+      expected,
+    );
+  });
+});
+
+describe("what a killed envtest leaves", () => {
+  it("goes, but only what envtest made itself, where it makes it", async () => {
+    const [own, chosen, elsewhere] = [`k8s_test_framework_${process.pid}`, "certificates", "k8s_test_framework_1"];
+    const made = path.join(os.tmpdir(), own);
+    mkdirSync(path.join(made, "below"), { recursive: true });
+    for (const name of [chosen, elsewhere]) mkdirSync(path.join(dir, name));
+    await removeLeftovers([made, made, path.join(dir, chosen), path.join(dir, elsewhere), path.join(dir, "gone")]);
+    expect(readdirSync(dir).sort()).toEqual([chosen, elsewhere].sort());
+    expect(readdirSync(os.tmpdir())).not.toContain(own);
+  });
+});

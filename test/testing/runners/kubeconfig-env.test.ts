@@ -1,0 +1,93 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+
+const NAMES = ["KUBECONFIG", "KUBERNETES_SERVICE_HOST", "HELM_KUBEAPISERVER"];
+const shown = (): unknown[] => NAMES.map((name) => process.env[name]);
+const NO_CLUSTER = "/dev/null/none-because-no-test-with-a-cluster-runs";
+const THEIRS = ["/theirs", "10.96.0.1", "https://production"];
+
+describe("what a test starts finds the cluster of the test", () => {
+  const before = shown() as (string | undefined)[];
+  let leadTo: typeof import("../../../testing/runners/kubeconfig-env.js").pushKubeconfig;
+  let leadAway: typeof import("../../../testing/runners/kubeconfig-env.js").hideUserKubeconfig;
+  const set = (values: readonly (string | undefined)[]): void => {
+    for (const [index, name] of NAMES.entries()) {
+      if (values[index] === undefined) delete process.env[name];
+      else process.env[name] = values[index];
+    }
+  };
+  /** It begins with the environment as it is now. */
+  const load = async (): Promise<void> => {
+    ({ leadTo, leadAway } = await import(`../../../cluster/runners/leading.js?${performance.now()}`));
+  };
+  beforeEach(async () => {
+    set(THEIRS);
+    await load();
+  });
+  afterEach(() => set(before));
+
+  it("and no other, however the environment leads there; afterwards all is as before", () => {
+    const leave = leadTo("/first");
+    expect(shown()).toEqual(["/first", undefined, undefined]);
+    const leaveInner = leadTo("/second");
+    expect(shown()[0]).toBe("/second");
+    leaveInner();
+    expect(shown()[0]).toBe("/first");
+    leave();
+    leave();
+    expect(shown()).toEqual(THEIRS);
+  });
+  it("none, while several run at the same time", () => {
+    const [leaveOne, leaveOther] = [leadTo("/one", 1), leadTo("/other", 2)];
+    expect(readFileSync(String(process.env.KUBECONFIG), "utf8")).toContain("current-context: none-because-several-tests-run");
+    leaveOne();
+    expect(shown()[0]).toBe("/other");
+    leaveOther();
+    expect(shown()).toEqual(THEIRS);
+  });
+  it("none, while no test has one, until the tests of mockube have ended", () => {
+    const comeBack = leadAway();
+    expect(shown()).toEqual([NO_CLUSTER, undefined, undefined]);
+    const leave = leadTo("/first");
+    expect(shown()[0]).toBe("/first");
+    leave();
+    expect(shown()).toEqual([NO_CLUSTER, undefined, undefined]);
+    comeBack();
+    expect(shown()).toEqual(THEIRS);
+  });
+  it.each([undefined, "", NO_CLUSTER, "/first"])("the next one, where a test leaves %j behind", (left) => {
+    const comeBack = leadAway();
+    for (const name of ["/first", "/second"]) {
+      const leave = leadTo(name);
+      expect(shown()[0]).toBe(name);
+      set([left]);
+      leave();
+      expect(shown()[0]).toBe(NO_CLUSTER);
+    }
+    comeBack();
+    expect(shown()).toEqual(THEIRS);
+  });
+  it("that of mockube exec, while no test has one", async () => {
+    const folder = mkdtempSync(path.join(os.tmpdir(), "leading-"));
+    const file = path.join(folder, "kubeconfig");
+    const url = "https://127.0.0.1:1";
+    writeFileSync(file, `server: ${url}\n`);
+    set([file]);
+    vi.stubEnv("MOCKUBE_URL", url);
+    await load();
+    leadAway();
+    leadTo("/first")();
+    expect(shown()[0]).toBe(file);
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  });
+  it("the one that the test's author names", () => {
+    const leave = leadTo("/first");
+    process.env.KUBECONFIG = "/mine";
+    leadTo("/second")();
+    leave();
+    expect(shown()[0]).toBe("/mine");
+  });
+});

@@ -1,0 +1,163 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { buildOnce } from "../../cli/mockube.js";
+import { ROOT, read } from "../../repository/files.js";
+import { marked } from "../../docs/commands/markdown.js";
+
+/** A project that has installed the package, and Vitest. */
+let project: string;
+beforeAll(() => {
+  project = mkdtempSync(path.join(os.tmpdir(), "mockube-runners-"));
+  mkdirSync(path.join(project, "tmp"));
+  const installed = path.join(project, "node_modules/mockube");
+  mkdirSync(installed, { recursive: true });
+  writeFileSync(path.join(installed, "package.json"), readFileSync(path.join(ROOT, "package.json")));
+  // a copy, because the helpers import the library by the name of the package that they are in
+  cpSync(path.join(buildOnce(), "../dist"), path.join(installed, "dist"), { recursive: true });
+  symlinkSync(path.join(ROOT, "node_modules/vitest"), path.join(project, "node_modules/vitest"));
+  symlinkSync(path.join(ROOT, "examples"), path.join(project, "examples"));
+}, 180_000);
+afterAll(() => rmSync(project, { recursive: true, force: true }));
+
+const run = (file: string, text: string, ...args: readonly string[]): string => {
+  writeFileSync(path.join(project, file), text);
+  const { stdout, stderr } = spawnSync(process.execPath, [...args, file], {
+    cwd: project,
+    encoding: "utf8",
+    timeout: 28_000,
+    env: {
+      ...process.env,
+      NO_COLOR: "1",
+      NODE_OPTIONS: "",
+      NODE_TEST_CONTEXT: undefined,
+      TMPDIR: path.join(project, "tmp"),
+      VITEST: undefined,
+      FORCE_COLOR: undefined,
+    },
+  });
+  return stdout + stderr;
+};
+const VITEST = [path.join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--testTimeout=30000"];
+const NO_CLUSTER = "/dev/null/none-because-no-test-with-a-cluster-runs";
+const like = (name: string): string => path.join(ROOT, "test/testing/runners/likes", name);
+
+/** The same tests for each runner: hooks write for all of them, tests for themselves, and the last one fails. */
+const tests = (before: string, test: string, options = ""): string => `
+const named = (name) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } });
+const names = async () => (await cluster.list("configmaps")).map(({ metadata }) => metadata.name).join();
+const expect = async (wanted) => { if ((await names()) !== wanted) throw new Error(await names()); };
+const cluster = clusterPerTest({ nodes: 1, dnsPort: false${options} });
+${before}(async () => { await cluster.apply(named("common")); });
+${test}("writes", async () => {
+  const files = [process.env.KUBECONFIG, cluster.kubeconfigFile, { ...cluster }.kubeconfigFile];
+  if (!files[0] || new Set(files).size > 1) throw new Error("it is not led to its cluster: " + files);
+  await cluster.apply(named("own")); await expect("common,kube-root-ca.crt,own");
+});
+${test}("sees nothing of others", () => expect("common,kube-root-ca.crt"));
+${test}("fails", async () => {
+  await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "nginx:nope" }] } });
+  await cluster.settle();
+  throw new Error("broken");
+});
+`;
+const TROUBLE = "web is not Ready: its container is in ImagePullBackOff";
+
+describe("clusterPerTest", () => {
+  it.each(["", ", thread: true"])("in Jest%s", (options) => {
+    const text = `const { clusterPerTest } = require("mockube/jest");\nconst { beforeAll, test } = require("@jest/globals");\n${tests("beforeAll", "test", options)}`;
+    expect(run("jest.cjs", text, like("jest.cjs"))).toBe("passed writes\npassed sees nothing of others\nfailed fails broken\n");
+  });
+  it("in Mocha, which says what is not ready", () => {
+    const output = run("mocha.mjs", `import { clusterPerTest } from "mockube/mocha";\n${tests("before", "it")}`, like("mocha.mjs"));
+    expect(output).toMatch(/^passed writes *\npassed sees nothing of others *\nfailed fails Error: broken\n\nNot ready in the cluster of this test:\n/);
+    expect(output).toMatch(new RegExp(`${TROUBLE}.*\\n(.*\\n)* +at `));
+  });
+  it.each([
+    ["node.mjs", `import { clusterPerTest } from "mockube/node-test";\nimport { before, test } from "node:test";`],
+    ["node.cjs", `const { clusterPerTest } = require("mockube/node-test");\nconst { before, test } = require("node:test");`],
+  ])("in node:test, which says what is not ready: %s", (file, imports) => {
+    const output = run(file, `${imports}\n${tests("before", "test")}`, "--test-reporter=tap");
+    expect(output).toMatch(/^ok 1 - writes\n[\s\S]*^ok 2 - sees nothing of others\n[\s\S]*^not ok 3 - fails\n/m);
+    expect(output).toContain(`#   ${TROUBLE}`);
+  });
+  it("subtests of node:test share the cluster of their test; tests that run together are told what to do", () => {
+    const output = run(
+      "together.mjs",
+      `import { clusterPerTest } from "mockube/node-test";
+       import { describe, it, test } from "node:test";
+       const cluster = clusterPerTest({ nodes: 0, dnsPort: false });
+       test("steps", async (t) => {
+         const { port } = cluster;
+         await t.test("one", () => { if (cluster.port !== port) throw new Error("another"); });
+         if (cluster.port !== port) throw new Error("another afterwards");
+       });
+       describe("together", { concurrency: true }, () => { it("a", () => cluster.list("pods")); it("b", () => cluster.list("pods")); });`,
+      "--test-reporter=tap",
+    );
+    expect(output).toMatch(/^ok 1 - steps\n/m);
+    expect(output).toContain("tests that run at the same time cannot share what clusterPerTest gives");
+  });
+  it("outside of tests it says when there is one", () => {
+    const output = run("early.mjs", 'import { clusterPerTest } from "mockube/node-test";\nclusterPerTest().url;');
+    expect(output).toContain("cluster.url: there is no cluster yet. It starts before the first test: use it in tests and hooks");
+  });
+  it("in Vitest, which says what is not ready", () => {
+    const text = `import { execFileSync } from "node:child_process";
+      import { test } from "mockube/vitest";
+      test("fails", async ({ cluster }) => {
+        await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "web" }, spec: { containers: [{ name: "web", image: "nginx:nope" }] } });
+        await cluster.settle();
+        throw new Error("broken");
+      });
+      test("needs none", () => {});
+      test("stands still", ({ threadCluster: { url, token } }) => {
+        const ask = \`fetch("\${url}/version", { headers: { authorization: "Bearer \${token}" } }).then((reply) => process.exit(reply.status === 200 ? 0 : 1))\`;
+        execFileSync(process.execPath, ["-e", ask], { timeout: 4000, env: { NODE_TLS_REJECT_UNAUTHORIZED: "0" } });
+      });`;
+    const output = run("vitest.test.mjs", text, ...VITEST);
+    expect(output).toContain(`Error: broken\n\nNot ready in the cluster of this test:\n  ${TROUBLE}`);
+    expect(output).toMatch(/1 failed \| 2 passed/);
+  });
+  it("hooks, and tests that ask for no cluster, find none", () => {
+    const show = "const show = (when) => console.log(when + ': ' + process.env.KUBECONFIG + '.');";
+    const inNode = run(
+      "hooks.mjs",
+      `import { clusterPerTest } from "mockube/node-test";
+       import { after, before, test } from "node:test";
+       ${show}
+       show("top");
+       before(() => show("before"));
+       const cluster = clusterPerTest({ nodes: 0, dnsPort: false });
+       after(() => show("clean-up"));
+       test("one", () => cluster.list("pods"));`,
+    );
+    const inVitest = run(
+      "hooks.test.mjs",
+      `import { afterAll as after, beforeAll as before, beforeEach } from "vitest";
+       import { test } from "mockube/vitest";
+       ${show}
+       show("top");
+       before(() => show("before"));
+       beforeEach(() => show("each"));
+       after(() => show("clean-up"));
+       test("one", ({ cluster }) => cluster.list("pods"));
+       test("other", () => show("other"));`,
+      ...VITEST,
+    );
+    const found = (output: string): string[] =>
+      [...output.matchAll(/(\S+): (\S+)\.$/gm)].flatMap(([, when, file]) => (file === NO_CLUSTER ? [when] : [`${when} ${file}`]));
+    expect(found(inNode)).toEqual(["top", "before", "clean-up"]);
+    expect(found(inVitest)).toEqual(["top", "before", "each", "each", "other", "clean-up"]);
+  });
+  it("their kubeconfigs go with the processes", () => {
+    expect(readdirSync(path.join(project, "tmp")).filter((name) => name.startsWith("mockube-"))).toEqual([]);
+  });
+  it("as the page about tests shows it", () => {
+    const page = read("docs/testing.md");
+    expect(run("page.test.mjs", marked(page, "js vitest") ?? "", ...VITEST, "page")).toMatch(/Tests +1 passed/);
+    expect(run("page.mjs", marked(page, "js node-test") ?? "", "--test-reporter=tap")).toMatch(/# pass 2\n# fail 0/);
+  });
+});

@@ -1,0 +1,122 @@
+import type { Browser } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { CHROMIUM, openChromium } from "../../../scripts/bench/browser.js";
+import { openPage, type ClusterPage } from "../../../ui/server/index.js";
+import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { barriersOn, troublesOf } from "../../support/chromium.js";
+
+const labels = { app: "web" };
+/** Counts the parts of lines on the map, and their ends that meet neither a card nor another part. */
+const LOOSE_LINES = `(() => {
+  const edges = [...document.querySelectorAll(".map .tile, .map .box")].map((card) => card.getBoundingClientRect());
+  const isAtCard = ({ x, y }) =>
+    edges.some(({ left, right, top, bottom }) => Math.min(Math.abs(x - left), Math.abs(x - right)) < 2 && y > top && y < bottom);
+  const lines = [...document.querySelectorAll(".map .sheet .track path")];
+  const ends = lines.flatMap((line) => [0, line.getTotalLength()].map((at) => line.getPointAtLength(at).matrixTransform(line.getScreenCTM())));
+  const goesOn = (end) => ends.filter(({ x, y }) => Math.hypot(x - end.x, y - end.y) < 2).length > 1;
+  return { lines: lines.length, loose: ends.filter((end) => !isAtCard(end) && !goesOn(end)).length };
+})()`;
+
+/** Its second pod cannot come: the class of its volume is not there. */
+const WEB = {
+  apiVersion: "apps/v1",
+  kind: "StatefulSet",
+  metadata: { name: "web", namespace: "default" },
+  spec: {
+    serviceName: "web",
+    replicas: 2,
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: { containers: [{ name: "web", image: "nginx" }] } },
+    volumeClaimTemplates: [
+      { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], storageClassName: "slow", resources: { requests: { storage: "1Gi" } } } },
+    ],
+  },
+};
+
+/** An Ingress that leads to two pods. */
+const FRONT = [
+  {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "front", namespace: "default" },
+    spec: {
+      replicas: 2,
+      selector: { matchLabels: { app: "front" } },
+      template: { metadata: { labels: { app: "front" } }, spec: { containers: [{ name: "web", image: "nginx" }] } },
+    },
+  },
+  { apiVersion: "v1", kind: "Service", metadata: { name: "front", namespace: "default" }, spec: { selector: { app: "front" }, ports: [{ port: 80 }] } },
+  {
+    apiVersion: "networking.k8s.io/v1",
+    kind: "Ingress",
+    metadata: { name: "door", namespace: "default" },
+    spec: { defaultBackend: { service: { name: "front", port: { number: 80 } } } },
+  },
+];
+
+describe.runIf(CHROMIUM)("the page in a browser", () => {
+  let cluster: Cluster;
+  let opened: ClusterPage;
+  let browser: Browser;
+  beforeAll(async () => {
+    cluster = await startCluster({ environment: "none", nodes: 1 });
+    await cluster.apply(WEB);
+    opened = await openPage(cluster, { port: 0 });
+    browser = await openChromium();
+  });
+  afterAll(async () => {
+    await browser?.close();
+    opened.close();
+    await cluster.stop();
+  });
+
+  it.each([
+    ["a phone", 360, "light"],
+    ["a phone at night", 360, "dark"],
+    ["a laptop", 1280, "light"],
+    ["a projector in a dark room", 1920, "dark"],
+  ] as const)("says on %s why a pod is not there, and has no barriers", async (_, width, colorScheme) => {
+    const page = await browser.newPage({ viewport: { width, height: 800 }, colorScheme });
+    const troubles = troublesOf(page);
+    await page.goto(opened.url);
+    await page.getByText('storageclass.storage.k8s.io "slow" not found').first().waitFor();
+    await page.getByRole("button", { name: "web-1 not created yet" }).click();
+    await page.locator("aside", { hasText: "web-1 is not created: web-0 is not Ready" }).waitFor();
+    expect(await barriersOn(page)).toEqual([]);
+    // nothing is wider than the screen
+    expect(await page.evaluate<number>("document.documentElement.scrollWidth")).toBe(width);
+    expect(troubles).toEqual([]);
+    await page.close();
+  });
+  it("draws lines that meet their cards, however the page is wrapped and scrolled, and leads along them", async () => {
+    await cluster.apply(FRONT);
+    await cluster.wait("deployment/front", "available");
+    const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, reducedMotion: "reduce" });
+    await page.goto(opened.url);
+    await page.locator(".map .tile", { hasText: "door" }).waitFor();
+    for (const width of [1280, 800, 360, 1920]) {
+      await page.setViewportSize({ width, height: 600 });
+      await page.mouse.wheel(0, 100);
+      expect(await page.evaluate(LOOSE_LINES)).toEqual({ lines: 4, loose: 0 });
+    }
+    // the arrow keys follow the lines
+    await page.locator(".map [data-choose='Ingress/default/door']").focus();
+    for (const [key, kind] of [
+      ["ArrowRight", "Service"],
+      ["ArrowRight", "Pod"],
+    ] as const) {
+      await page.keyboard.press(key);
+      expect(await page.evaluate<string>("document.activeElement.dataset.choose")).toMatch(`${kind}/`);
+    }
+    // the pointer lights up the way from the Ingress to both pods, and the node
+    await page.locator(".map [data-choose='Ingress/default/door']").hover();
+    await page.locator(".map .lit-line").nth(2).waitFor();
+    // a log and a replay have no barriers, either
+    await page.locator(".map .tile.ready").first().click();
+    await page.locator(".log", { hasText: "nginx" }).waitFor();
+    await page.locator(".play").click();
+    await page.locator(".story").waitFor();
+    expect(await barriersOn(page)).toEqual([]);
+    await page.close();
+  });
+});

@@ -1,0 +1,122 @@
+import { once } from "node:events";
+import { hostname, tmpdir } from "node:os";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import WebSocket from "ws";
+import { openPages, type PageServer, sitesBy } from "../../../ui/server/server.js";
+import { terminalsFor } from "../../../ui/server/terminal.js";
+import type { TerminalMessage } from "../../../ui/terminal/said.js";
+import { waitFor } from "../../support/wait-for.js";
+
+let pages: PageServer;
+let base: string;
+
+beforeAll(async () => {
+  const terminals = await terminalsFor({ words: ["sh"], env: { ...process.env, PS1: "$ " } }, tmpdir());
+  expect(terminals).toBeDefined();
+  const find = sitesBy([
+    ["own", () => ({ routes: {}, terminals })],
+    ["visitor", () => ({ routes: {} })],
+  ]);
+  pages = await openPages("127.0.0.1", 0, find);
+  base = `127.0.0.1:${pages.port}`;
+});
+afterAll(() => pages.close());
+
+const connect = (token: string, origin = `http://${base}`, path = "/terminal"): WebSocket =>
+  new WebSocket(`ws://${base}${path}`, ["mockube", token], { origin });
+
+const say = (socket: WebSocket, said: TerminalMessage): void => socket.send(JSON.stringify(said));
+/** What a shell has printed so far. `isSlow`: nothing has been shown yet. */
+function reading(socket: WebSocket, isSlow: () => boolean = () => false): () => string {
+  let text = "";
+  let unread = 0;
+  socket.on("message", (piece) => {
+    text += String(piece);
+    unread += String(piece).length;
+    if (isSlow()) return;
+    say(socket, { read: unread });
+    unread = 0;
+  });
+  return () => text;
+}
+
+describe("the terminal of the page", () => {
+  it("is a shell that knows how large it is", async () => {
+    const socket = connect("own");
+    const text = reading(socket);
+    await new Promise((resolve) => socket.once("open", resolve));
+    say(socket, { columns: 123, rows: 45 });
+    say(socket, { keys: "stty size\r" });
+    await waitFor(() => expect(text()).toContain("45 123"));
+    say(socket, { keys: "exit\r" });
+    await new Promise((resolve) => socket.once("close", resolve));
+  });
+  it("prints more than anybody reads at once, whole and in order", async () => {
+    const socket = connect("own");
+    const text = reading(socket);
+    await new Promise((resolve) => socket.once("open", resolve));
+    say(socket, { keys: "echo; seq 1 200000\r" });
+    await waitFor(() => expect(text().slice(-20)).toContain("\n200000\r\n"));
+    socket.close();
+    const lines = text().split(/\r?\n/);
+    const first = lines.indexOf("1");
+    expect(lines.slice(first, first + 200_000)).toEqual(Array.from({ length: 200_000 }, (_, i) => String(i + 1)));
+  });
+  it("waits for a page that does not keep up, so that Ctrl-C is seen soon", async () => {
+    const socket = connect("own");
+    let isSlow = true;
+    const text = reading(socket, () => isSlow);
+    await new Promise((resolve) => socket.once("open", resolve));
+    say(socket, { keys: "yes\r" });
+    await waitFor(() => expect(text().length).toBeGreaterThan(128 * 1024));
+    isSlow = false;
+    say(socket, { keys: "\x03echo stopped-$((6 * 7))\r" });
+    say(socket, { read: text().length });
+    await waitFor(() => expect(text()).toContain("stopped-42"));
+    expect(text().length).toBeLessThan(2 * 1024 * 1024);
+    socket.close();
+  });
+  it("answers under a name of this machine, and under no other", async () => {
+    const under = (host: string): WebSocket => new WebSocket(`ws://${base}/terminal`, ["mockube", "own"], { origin: `http://${host}`, headers: { host } });
+    const socket = under(hostname());
+    await once(socket, "open");
+    socket.close();
+    const [error] = await once(under("elsewhere.example"), "error");
+    expect(error).toMatchObject({ message: "Unexpected server response: 403" });
+  });
+  it("ends with the page, and what it has begun, too", async () => {
+    const socket = connect("own");
+    const text = reading(socket);
+    await new Promise((resolve) => socket.once("open", resolve));
+    say(socket, { keys: 'sh -c "echo pid=\\$\\$; exec sleep 600"\r' });
+    const pid = await waitFor(() => Number(/pid=(\d+)/.exec(text())?.[1] ?? expect.fail("no pid yet")));
+    socket.close();
+    await waitFor(() => expect(() => process.kill(pid, 0)).toThrow("ESRCH"));
+  });
+  it.each([
+    ["no JSON", "{"],
+    ["nothing that it knows", "null"],
+    ["no size", '{"columns":0,"rows":-1}'],
+    ["too much", JSON.stringify({ keys: "x".repeat(2 ** 20) })],
+  ])("ends when it is sent %s, and the next one works", async (_, message) => {
+    const socket = connect("own");
+    await new Promise((resolve) => socket.once("open", resolve));
+    socket.send(message);
+    await new Promise((resolve) => socket.once("close", resolve));
+    const next = connect("own");
+    const text = reading(next);
+    await new Promise((resolve) => next.once("open", resolve));
+    say(next, { keys: "echo $((6 * 7))\r" });
+    await waitFor(() => expect(text()).toContain("42"));
+    next.close();
+  });
+  it.each([
+    ["without its token", () => connect("guessed")],
+    ["of a visitor's page", () => connect("visitor")],
+    ["of another site", () => connect("own", "http://elsewhere.example")],
+    ["at another path", () => connect("own", undefined, "/film")],
+  ])("there is none for a page %s", async (_, open) => {
+    const error = await new Promise<Error>((resolve) => open().once("error", resolve));
+    expect(error.message).toContain("403");
+  });
+});

@@ -1,0 +1,81 @@
+/**
+ * What envtest starts as `etcd`. It answers health checks at once, and the API server runs in this process: mockube is loaded while envtest still waits for
+ * etcd. `kube-apiserver` connects to this process.
+ */
+import { writeSync } from "node:fs";
+import { createServer } from "node:http";
+import type { Socket } from "node:net";
+import path from "node:path";
+import { tell } from "../../cli/print.js";
+
+/** The name of the protocol between `kube-apiserver` and `etcd`, for the HTTP upgrade. */
+export const PROTOCOL = "mockube-apiserver";
+
+export interface Etcd {
+  readonly dataDir: string;
+  /** `serve` also gets the connections that were made before this call. */
+  onApiServer(serve: (connection: Socket) => void): void;
+  close(): void;
+}
+
+/** The last value of a flag, in any of the forms that Go accepts. */
+function flagValue(words: readonly string[], name: string, usual: string): string {
+  let value = usual;
+  words.forEach((word, at) => {
+    const [, written, given] = /^--?([^=]+)(?:=(.*))?$/s.exec(word) ?? [];
+    if (written === name) value = given ?? words[at + 1] ?? "";
+  });
+  return value;
+}
+
+const VERSION = "3.6.5";
+const ANSWERS: Readonly<Record<string, string>> = {
+  "/health": '{"health":"true","reason":""}',
+  "/version": `{"etcdserver":"${VERSION}","etcdcluster":"3.6.0","storage":"3.6.0"}`,
+};
+
+/** Listens, and leaves the API server to host.ts. */
+export async function beginEtcd(words: readonly string[]): Promise<Etcd> {
+  if (words.some((word) => /^--?version$/.test(word))) {
+    writeSync(1, `etcd Version: ${VERSION}\n`);
+    process.exit();
+  }
+  try {
+    return await startEtcd(words);
+  } catch (error) {
+    tell(`etcd: ${(error as Error).message}`);
+    process.exit(1);
+  }
+}
+
+/** Listens at the address in the flags. Errors are those of the system. */
+async function startEtcd(words: readonly string[]): Promise<Etcd> {
+  const url = new URL(flagValue(words, "listen-client-urls", "http://localhost:2379").split(",")[0]);
+  if (url.protocol !== "http:") throw new Error(`it listens without TLS only, and not at ${url}`);
+  const waiting: Socket[] = [];
+  let serve = (connection: Socket): void => void waiting.push(connection);
+  const server = createServer((request, response) => {
+    const answer = ANSWERS[request.url ?? ""];
+    response.writeHead(answer ? 200 : 404, { "content-type": answer ? "application/json" : "text/plain; charset=utf-8" });
+    response.end(answer ?? "404 page not found\n");
+  });
+  server.on("upgrade", (request, connection: Socket) => {
+    if (request.headers.upgrade !== PROTOCOL) return void connection.destroy();
+    connection.write(`HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: ${PROTOCOL}\r\n\r\n`);
+    serve(connection);
+  });
+  await new Promise<void>((resolve, reject) => {
+    server.once("error", reject).listen(Number(url.port || 80), url.hostname.replace(/^\[(.*)\]$/, "$1"), resolve);
+  });
+  return {
+    dataDir: path.resolve(flagValue(words, "data-dir", "default.etcd")),
+    onApiServer(then) {
+      serve = then;
+      for (const connection of waiting.splice(0)) then(connection);
+    },
+    close() {
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+}

@@ -1,0 +1,109 @@
+/** Runs API servers in the `etcd` process, which ends with envtest. */
+import { once } from "node:events";
+import type { Socket } from "node:net";
+import path from "node:path";
+import { createControllerFilter } from "../../cluster/options/controller-names.js";
+import { type Cluster, startCluster } from "../../cluster/index.js";
+import type { Logger } from "../../client/component/types.js";
+import { type AuditLog, auditLog } from "../../cli/audit.js";
+import { names } from "../../cli/flags.js";
+import { readArguments, getFlagValue } from "./arguments.js";
+import type { Etcd } from "./etcd.js";
+import { klogError, klogLine } from "./klog.js";
+import { removeLeftovers } from "./leftovers.js";
+import { auditFlagsOf, optionsOf } from "./options.js";
+import { whenOrphaned } from "./parent.js";
+import { servingCertificates, whenSeen } from "./serving-certs.js";
+import { hear, type EnvtestStart, say } from "./wire.js";
+
+/** The folder for objects in etcd's data folder: a control plane that starts there again finds them. */
+const STATE = "mockube";
+
+/** Serves until a signal stops the process or its parent has ended. */
+export function hostApiServers(etcd: Etcd): void {
+  const folders = new Set([etcd.dataDir]);
+  const connections = new Set<Socket>();
+  let last: Promise<void> = Promise.resolve();
+  let seen = Number.POSITIVE_INFINITY;
+  whenSeen(() => {
+    seen = Date.now();
+    for (const connection of connections) say(connection, { seen });
+  });
+  etcd.onApiServer((connection) => {
+    connections.add(connection);
+    connection.on("error", () => {}).on("end", () => connections.delete(connection));
+    hear(connection, (line) => {
+      if (connections.size > 1) return refuse(connection, "mockube has one API server for each etcd, and this one has its own already");
+      // the API server before may still be stopping
+      last = last.then(() => run(connection, line as EnvtestStart, etcd.dataDir, folders));
+    });
+  });
+  const end = async (): Promise<void> => {
+    etcd.close();
+    for (const connection of connections) connection.emit("end");
+    await last;
+  };
+  const stop = (): void => void end().then(() => process.exit(0));
+  process.on("SIGTERM", stop).on("SIGINT", stop);
+  const cleanUp = async (): Promise<void> => {
+    const certificates = await servingCertificates(seen, Date.now(), folders);
+    await end();
+    await removeLeftovers([...folders, ...certificates]);
+    process.exit(0);
+  };
+  whenOrphaned(() => void cleanUp());
+}
+
+function refuse(connection: Socket, why: string): void {
+  say(connection, { stderr: klogError(why) });
+  say(connection, { exit: 1 });
+  connection.end();
+}
+
+/** One API server, until the connection ends. */
+async function run(connection: Socket, { words, cwd, controllers, kubernetesVersion }: EnvtestStart, dataDir: string, folders: Set<string>): Promise<void> {
+  const gone = once(connection, "end");
+  let cluster: Cluster;
+  let audit: AuditLog | undefined;
+  try {
+    const given = readArguments(words);
+    const certDir = getFlagValue(given, "cert-dir");
+    if (certDir) folders.add(path.resolve(cwd, certDir));
+    say(connection, { folders: [...folders] });
+    const wanted = controllers ? names(controllers) : false;
+    const verbosity = Number(getFlagValue(given, "v") ?? 0);
+    const auditFlags = auditFlagsOf(given, cwd);
+    const log = logOf(verbosity, (stderr) => say(connection, { stderr }));
+    audit = auditFlags && (await auditLog(auditFlags, (line) => log.warn({}, line)));
+    cluster = await startCluster({
+      state: path.join(dataDir, STATE),
+      environment: "none",
+      nodes: createControllerFilter(wanted)("kubelet") ? 1 : 0,
+      dnsPort: false,
+      webhooks: "strict",
+      controllers: wanted,
+      kubernetesVersion,
+      log,
+      audit: audit?.settings,
+      ...(await optionsOf(given, cwd)),
+    });
+  } catch (error) {
+    return refuse(connection, (error as Error).message);
+  }
+  say(connection, { ready: true });
+  await gone;
+  await cluster.stop();
+  await audit?.close();
+  say(connection, { exit: 0 });
+  connection.end();
+}
+
+/** Errors are always logged; `--v` sets the level for the rest. */
+function logOf(verbosity: number, write: (text: string) => void): Logger {
+  const line = (severity: "I" | "W" | "E", from: number) => (fields: object, message: string) => {
+    if (verbosity < from) return;
+    const more = Object.entries(fields).map(([name, value]) => ` ${name}=${JSON.stringify(value)}`);
+    write(klogLine(severity, "mockube", JSON.stringify(message) + more.join("")));
+  };
+  return { debug: line("I", 4), info: line("I", 2), warn: line("W", 0), error: line("E", 0) };
+}

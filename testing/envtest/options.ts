@@ -1,0 +1,99 @@
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import type { ClusterOptions } from "../../cluster/index.js";
+import { AUTHORIZATION_MODES, type AuthorizationMode } from "../../cluster/options/index.js";
+import { parseCIDRSloppy } from "../../api/machinery/ip.js";
+import { readTokenFile } from "../../server/auth/token-file.js";
+import { FLAGS } from "../../server/http/flags.js";
+import { validatePluginFlags } from "../../server/pipeline/admission/plugin-flags.js";
+import { admissionSettings } from "../../cli/admission.js";
+import type { AuditFlags } from "../../cli/audit.js";
+import { type EnvtestFlags, listOf, getFlagValue } from "./arguments.js";
+
+/** The options of a cluster for those flags of kube-apiserver that have an effect. Relative paths start at `cwd`. Throws an Error in kube-apiserver's words. */
+export async function optionsOf(given: EnvtestFlags, cwd: string): Promise<ClusterOptions> {
+  const file = (name: string): string | undefined => {
+    const value = getFlagValue(given, name);
+    return value ? path.resolve(cwd, value) : undefined;
+  };
+  const admission = { enable: listOf(given, "enable-admission-plugins"), disable: listOf(given, "disable-admission-plugins") };
+  const tokenFile = file("token-auth-file");
+  const port = Number(getFlagValue(given, "secure-port") ?? FLAGS["secure-port"]);
+  const modes = listOf(given, "authorization-mode") ?? ["AlwaysAllow"];
+  complain([
+    ...(port >= 1 && port <= 65535 ? [] : [`--secure-port ${port} must be between 1 and 65535, inclusive. It cannot be turned off with 0`]),
+    ...modes.filter((mode) => !MODES.includes(mode)).map((mode) => `authorization-mode ${JSON.stringify(mode)} is not a valid mode`),
+    ...validatePluginFlags(admission),
+  ]);
+  return {
+    host: getFlagValue(given, "bind-address") ?? "127.0.0.1",
+    port,
+    certificate: certificateOf(file("tls-cert-file"), file("tls-private-key-file"), file("cert-dir")),
+    serviceClusterIPRange: rangeOf((getFlagValue(given, "service-cluster-ip-range") || "10.0.0.0/24").split(",")),
+    authorization: authorizationOf(modes),
+    tokens: tokenFile ? readTokenFile(readFileSync(tokenFile), tokenFile) : undefined,
+    admission: await admissionSettings(file("admission-control-config-file"), admission),
+    clientCaFile: file("client-ca-file"),
+    serviceAccountIssuer: given.get("service-account-issuer"),
+    serviceAccountKeyFile: given.get("service-account-key-file")?.map((name) => path.resolve(cwd, name)),
+    serviceAccountSigningKeyFile: file("service-account-signing-key-file"),
+    serviceAccountJwksUri: getFlagValue(given, "service-account-jwks-uri") || undefined,
+    apiAudiences: listOf(given, "api-audiences"),
+    flags: Object.fromEntries([...given].map(([name, values]) => [name, FLAGS[name].startsWith("[") ? `[${values.join(",")}]` : (values.at(-1) ?? "")])),
+  };
+}
+
+/** The flags of the audit log. kube-apiserver writes none without a policy. */
+export function auditFlagsOf(given: EnvtestFlags, cwd: string): AuditFlags | undefined {
+  const [log, policy] = [getFlagValue(given, "audit-log-path"), getFlagValue(given, "audit-policy-file")];
+  if (!log || !policy) return undefined;
+  const value = (name: string): string => getFlagValue(given, name) ?? FLAGS[name];
+  return {
+    auditLogPath: log === "-" ? log : path.resolve(cwd, log),
+    auditPolicyFile: path.resolve(cwd, policy),
+    auditLogFormat: value("audit-log-format") as AuditFlags["auditLogFormat"],
+    auditLogMode: value("audit-log-mode") === "batch" ? "batch" : "blocking",
+    auditLogMaxsize: Number(value("audit-log-maxsize")),
+    auditLogMaxbackup: Number(value("audit-log-maxbackup")),
+    auditLogMaxage: Number(value("audit-log-maxage")),
+  };
+}
+
+/** Throws several errors as one. Source: apimachinery util/errors aggregate. */
+function complain(errors: readonly string[]): void {
+  if (errors.length > 0) throw new Error(errors.length === 1 ? errors[0] : `[${errors.join(", ")}]`);
+}
+
+const MODES = ["AlwaysAllow", "AlwaysDeny", "ABAC", "Webhook", "RBAC", "Node"];
+
+/**
+ * The first mode that allows a request wins, so AlwaysAllow makes the others irrelevant. Node decides only about requests of kubelets, which mockube does not
+ * have.
+ */
+function authorizationOf(modes: readonly string[]): AuthorizationMode {
+  const unsupported = modes.find((mode) => mode !== "Node" && !AUTHORIZATION_MODES.includes(mode as AuthorizationMode));
+  if (unsupported) throw new Error(`mockube does not support authorization-mode ${unsupported}: use RBAC or AlwaysAllow`);
+  return modes.includes("AlwaysAllow") ? "AlwaysAllow" : "RBAC";
+}
+
+/** mockube's Services have IPv4 addresses only. */
+function rangeOf(cidrs: readonly string[]): string {
+  const parsed = cidrs.map(parseCIDRSloppy);
+  const bad = parsed.indexOf(undefined);
+  if (bad >= 0) throw new Error(`service-cluster-ip-range[${bad}] is not a valid cidr`);
+  const range = cidrs.find((_, at) => parsed[at]?.bits === 32);
+  if (!range) throw new Error("mockube does not support service-cluster-ip-range without an IPv4 network");
+  return range;
+}
+
+/** Without flags, the certificate is read from `--cert-dir`. Source: apiserver pkg/server/options/serving.go MaybeDefaultWithSelfSignedCerts. */
+function certificateOf(cert?: string, key?: string, dir?: string): ClusterOptions["certificate"] {
+  if (cert && key) return { cert: readFileSync(cert, "utf8"), key: readFileSync(key, "utf8") };
+  if (!dir) return undefined;
+  try {
+    return { cert: readFileSync(path.join(dir, "apiserver.crt"), "utf8"), key: readFileSync(path.join(dir, "apiserver.key"), "utf8") };
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+    throw error;
+  }
+}

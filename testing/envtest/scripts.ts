@@ -1,0 +1,89 @@
+/** The files that envtest starts: small shell scripts, because a shell answers `--help` faster than Node starts. */
+import { FLAGS } from "../../server/http/flags.js";
+import { quote } from "../../cli/shell.js";
+import { PARENT } from "./parent.js";
+import { VERSION_VARIABLE } from "./wire.js";
+
+/** The paths of Node and mockube when the scripts were written. */
+interface ScriptPaths {
+  readonly node: string;
+  /** The path of the command's script. */
+  readonly main: string;
+}
+
+const BY = "Written by mockube envtest-assets";
+const HEAD = `#!/bin/sh\n# ${BY}\n`;
+
+const HELP: Readonly<Record<"kube-apiserver" | "etcd", string>> = {
+  "kube-apiserver": `The API server of mockube, as controller-runtime's envtest starts it. It takes the flags of
+kube-apiserver; those that say how something is done inside of kube-apiserver have no effect.
+
+Usage:
+  kube-apiserver [flags]
+
+Flags:
+
+${Object.entries(FLAGS)
+  .map(([name, value]) => `      --${name}${value === "" || value === "false" ? "" : ` (default ${value})`}`)
+  .join("\n")}
+`,
+  etcd: `Keeps the objects of mockube's API server in a folder. It is no etcd: it answers /health, and nobody but
+the kube-apiserver beside it.
+
+Usage:
+  etcd [flags]
+
+Flags:
+  --data-dir 'default.etcd'
+  --listen-client-urls 'http://localhost:2379'
+`,
+};
+
+/** Whether a word of the command line is `--help`. */
+const ASKS_FOR_HELP = `for word in "$@"; do
+  case $word in --help | -help | -h)`;
+
+/** Runs Node and mockube from the paths in the script, or from the PATH if one of them has moved. */
+const run = (name: string, { node, main }: ScriptPaths): string => `node=${quote(node)}
+main=${quote(main)}
+export ${PARENT}=$PPID
+if [ -f "$main" ]; then
+  [ -x "$node" ] || node=node
+  exec "$node" "$main" ${name} "$@"
+fi
+if command -v mockube > /dev/null; then exec mockube ${name} "$@"; fi
+echo "${name}: mockube is no longer at $main, and not on the PATH: run \\\`mockube envtest-assets\\\` again" >&2
+exit 127
+`;
+
+/** `version`: that of Kubernetes; by default the newest one that mockube has when the script runs. */
+export const serverScript = (name: "kube-apiserver" | "etcd", place: ScriptPaths, version = ""): string => `${HEAD}
+${ASKS_FOR_HELP}
+    cat << 'END_OF_HELP'
+${HELP[name]}END_OF_HELP
+    exit 0
+    ;;
+  esac
+done
+export ${VERSION_VARIABLE}=${quote(version)}
+${run(name, place)}`;
+
+/**
+ * Runs kubectl from the path in the script. If it has moved, the first on the PATH that is not a script of mockube's: the folder of these scripts may be on the
+ * PATH.
+ */
+export const kubectlScript = (kubectl: string | undefined): string => `${HEAD}
+kubectl=${quote(kubectl ?? "")}
+if [ -x "$kubectl" ]; then exec "$kubectl" "$@"; fi
+set -f
+IFS=:
+for folder in $PATH; do
+  if [ -f "$folder/kubectl" ] && [ -x "$folder/kubectl" ] && ! head -c ${HEAD.length} "$folder/kubectl" | grep -q "${BY}"; then
+    exec "$folder/kubectl" "$@"
+  fi
+done
+echo "kubectl: there is none on the PATH" >&2
+exit 127
+`;
+
+export const isOurs = (file: string): boolean => file.startsWith(HEAD);

@@ -1,0 +1,38 @@
+/** The messages between the `kube-apiserver` process and the `etcd` process: JSON, one on each line. */
+import type { Socket } from "node:net";
+import { StringDecoder } from "node:string_decoder";
+
+/** The first line, and the only one to the `etcd` process. Closing the connection ends the API server. */
+export interface EnvtestStart {
+  readonly words: readonly string[];
+  readonly cwd: string;
+  /** The value of MOCKUBE_CONTROLLERS. */
+  readonly controllers?: string;
+  readonly kubernetesVersion?: string;
+}
+
+export type EnvtestMessage =
+  /** Folders to remove if envtest cannot do it any more. */
+  | { readonly folders: readonly string[] }
+  /** When envtest saw the namespace `default` (serving-certs.ts). */
+  | { readonly seen: number }
+  | { readonly stderr: string }
+  /** The API server answers requests. */
+  | { readonly ready: true }
+  /** The API server has ended with this exit code. This is the last message. */
+  | { readonly exit: number };
+
+export const say = (connection: Socket, what: EnvtestStart | EnvtestMessage): void => void connection.write(`${JSON.stringify(what)}\n`);
+
+export function hear(connection: Socket, heard: (line: EnvtestStart | EnvtestMessage) => void): void {
+  const decoder = new StringDecoder("utf8");
+  let rest = "";
+  connection.on("data", (bytes: Buffer) => {
+    const lines = (rest + decoder.write(bytes)).split("\n");
+    rest = lines.pop() ?? "";
+    for (const line of lines) heard(JSON.parse(line));
+  });
+}
+
+/** The variable in which the script of `kube-apiserver` names its version of Kubernetes. */
+export const VERSION_VARIABLE = "MOCKUBE_ENVTEST_VERSION";

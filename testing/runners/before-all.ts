@@ -1,0 +1,93 @@
+/** Applies what Vitest's `test.beforeAll` writes to the clusters of all tests in a file or a `describe`. */
+import type { Cluster, ThreadCluster } from "mockube";
+import { pushKubeconfig } from "./kubeconfig-env.js";
+import { createBaseClusterCache, type BaseClusterCache } from "./base-clusters.js";
+
+/** The fixtures that provide a cluster. */
+interface FixtureClusters {
+  readonly cluster: Cluster;
+  readonly threadCluster: ThreadCluster;
+}
+type FixtureName = keyof FixtureClusters;
+type FixtureWriter = (given: Partial<FixtureClusters>) => unknown;
+
+/** A suite or a file in Vitest. */
+export interface Suite {
+  readonly suite?: Suite;
+  readonly file: Suite;
+}
+
+/** One hook, and the clusters with its changes: copies of those of the hook before it, one for each set of options. */
+interface HookLayer {
+  readonly name: FixtureName;
+  readonly clusters: BaseClusterCache<object, Cluster | ThreadCluster>;
+}
+
+/** The suites from the file to the innermost one. */
+function* enclosingSuites(inner: Suite): Iterable<Suite> {
+  if (inner !== inner.file) yield* enclosingSuites(inner.suite ?? inner.file);
+  yield inner;
+}
+
+/** The fixture that a hook takes, read from the text of the function, as Vitest does. */
+export function requestedFixture(hook: (...given: never[]) => unknown): FixtureName | undefined {
+  const [, pattern = ""] = (hook.length > 0 && /\(\s*\{([^}]*)\}/.exec(String(hook))) || [];
+  return /\bthreadCluster\b/.test(pattern) ? "threadCluster" : /\bcluster\b/.test(pattern) ? "cluster" : undefined;
+}
+
+/** The argument of a hook. Throws if the hook takes another fixture, which would be missing. */
+const given = (name: FixtureName, cluster: Cluster | ThreadCluster): Partial<FixtureClusters> =>
+  new Proxy({ [name]: cluster } as Partial<FixtureClusters>, {
+    get(lent, wanted) {
+      if (wanted === name) return lent[name];
+      throw new Error(`test.beforeAll: a hook that takes ${name} cannot take ${String(wanted)}, too: write another hook for it`);
+    },
+  });
+
+/** `first`: the clusters before any hook. */
+export function createHookLayers(first: { readonly [name in FixtureName]: BaseClusterCache<object, FixtureClusters[name]> }) {
+  const layers = new WeakMap<Suite, HookLayer[]>();
+  /** The clusters with the changes of all hooks for a suite. `before`: only of the hooks before this one. */
+  const last = (name: FixtureName, suite: Suite, before?: HookLayer): BaseClusterCache<object, Cluster | ThreadCluster> => {
+    const all = [...enclosingSuites(suite)].flatMap((one) => layers.get(one) ?? []);
+    const earlier = before ? all.slice(0, all.indexOf(before)) : all;
+    return earlier.findLast((layer) => layer.name === name)?.clusters ?? first[name];
+  };
+  return {
+    clusterFor: <N extends FixtureName>(name: N, options: object, suite: Suite): Promise<FixtureClusters[N]> => last(name, suite).getOrStart(options) as Promise<FixtureClusters[N]>,
+
+    /** The functions that Vitest runs before and after the tests of a suite. */
+    hooksFor(name: FixtureName, write: FixtureWriter) {
+      const ends: (() => unknown)[] = [];
+      let layer: HookLayer | undefined;
+      return {
+        /** `options`: absent if they are computed for each test. Then the first test waits for its cluster. */
+        async before(suite: Suite, options: object | undefined): Promise<void> {
+          const own: HookLayer = {
+            name,
+            clusters: createBaseClusterCache(async (wanted: object) => {
+              const copy = await (await last(name, suite, own).getOrStart(wanted)).fork();
+              const leave = pushKubeconfig(copy.kubeconfigFile, own);
+              try {
+                const end = await write(given(name, copy));
+                if (typeof end === "function") ends.push(end as () => unknown);
+              } finally {
+                leave();
+              }
+              // waits until controllers have reacted to the changes
+              await copy.settle();
+              return copy;
+            }),
+          };
+          layer = own;
+          layers.set(suite, [...(layers.get(suite) ?? []), own]);
+          if (options) await own.clusters.getOrStart(options);
+        },
+        async after(): Promise<void> {
+          for (const end of ends.splice(0)) await end();
+          await layer?.clusters.stop();
+        },
+      };
+    },
+  };
+}

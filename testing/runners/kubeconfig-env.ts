@@ -1,0 +1,83 @@
+/**
+ * Sets `KUBECONFIG` to the cluster of the current test, so that the tested code and the programs that it starts use that cluster, and not the one of the user
+ * who runs the tests. Hooks, and tests without a cluster, do not find the user's cluster either.
+ */
+import { readFileSync } from "node:fs";
+import { CLUSTER_ENV_VARIABLES, pointToKubeconfig } from "../../cluster/identity/environment.js";
+import { lazyKubeconfigFile } from "../../cluster/identity/kubeconfig-file.js";
+import { realProcess } from "../../cluster/identity/process.js";
+
+interface ActiveKubeconfig {
+  readonly test: unknown;
+  readonly kubeconfig: string;
+}
+
+/** Tests that run at the same time share one environment, so it can name no cluster. kubectl shows the name of this context. */
+const concurrentTestsKubeconfig = lazyKubeconfigFile(`apiVersion: v1
+kind: Config
+current-context: none-because-several-tests-run-at-the-same-time
+`);
+
+/** A path that cannot exist. For a missing file, clients would use another cluster; below a device they fail, and show this name. */
+const NO_CLUSTER = "/dev/null/none-because-no-test-with-a-cluster-runs";
+
+const active: ActiveKubeconfig[] = [];
+/** The environment that tests see, and the one that programs get which they start. */
+const environments = [...new Set([process.env, realProcess.env])].map((env) => ({ env, outside: CLUSTER_ENV_VARIABLES.map((name) => [name, env[name]] as const) }));
+let lastApplied = process.env.KUBECONFIG;
+/** All values that this module has given to `KUBECONFIG`. */
+const ours = new Set([NO_CLUSTER]);
+/** The value of `KUBECONFIG` while no test has a cluster. Absent: the original value. */
+let idleKubeconfig: string | undefined;
+
+/** Under `mockube exec`, tests may use the cluster that it provides. */
+function isUnderMockubeExec({ MOCKUBE_URL: url, KUBECONFIG: file }: NodeJS.ProcessEnv): boolean {
+  try {
+    return Boolean(url && file && readFileSync(file, "utf8").includes(url));
+  } catch {
+    return false;
+  }
+}
+
+function updateEnvironment(): void {
+  const named = process.env.KUBECONFIG;
+  // The author of the tests has chosen another cluster. Unsetting the variable, or restoring its earlier value, does not count as a choice.
+  if (named && named !== lastApplied && !ours.has(named)) return;
+  const last = active.at(-1);
+  const file = last ? (active.every(({ test }) => test === last.test) ? last.kubeconfig : concurrentTestsKubeconfig()) : idleKubeconfig;
+  for (const { env, outside } of environments) {
+    for (const [name, value] of outside) {
+      if (value === undefined) delete env[name];
+      else env[name] = value;
+    }
+    if (file !== undefined) pointToKubeconfig(env, file);
+  }
+  if (file !== undefined) ours.add(file);
+  lastApplied = process.env.KUBECONFIG;
+}
+
+/**
+ * Makes this cluster the current one. If a test has several clusters, the last one counts. The returned function must be called when the test no longer has the
+ * cluster.
+ */
+export function pushKubeconfig(kubeconfig: string, test?: unknown): () => void {
+  const own: ActiveKubeconfig = { test, kubeconfig };
+  active.push(own);
+  updateEnvironment();
+  return () => {
+    const at = active.indexOf(own);
+    if (at < 0) return;
+    active.splice(at, 1);
+    updateEnvironment();
+  };
+}
+
+/** Hides the cluster of the user who runs the tests, until the returned function is called. */
+export function hideUserKubeconfig(): () => void {
+  if (!isUnderMockubeExec(process.env)) idleKubeconfig = NO_CLUSTER;
+  updateEnvironment();
+  return () => {
+    idleKubeconfig = undefined;
+    updateEnvironment();
+  };
+}

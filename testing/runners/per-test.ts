@@ -1,0 +1,123 @@
+/** Starts one cluster for the tests of a file or a block, and gives each test a copy. */
+import { type Cluster, type ClusterOptions, startCluster, startClusterInThread, type ThreadCluster, type ThreadOptions } from "mockube";
+import { validateOptionsStrictly } from "../../cluster/options/validate.js";
+import { hideUserKubeconfig, pushKubeconfig } from "./kubeconfig-env.js";
+
+// until the process ends, because no hook is sure to run last
+hideUserKubeconfig();
+
+export interface ClusterPerTest {
+  /** Runs the cluster in a worker thread, for tests that call kubectl with `execSync`. */
+  (options: ThreadOptions & { readonly thread: true }): ThreadCluster;
+  (options?: ClusterOptions & { readonly thread?: false }): Cluster;
+}
+
+/** The hooks of a test runner. `T`: its description of a test. */
+export interface RunnerHooks<T> {
+  before(run: () => Promise<void>): void;
+  after(run: () => Promise<void>): void;
+  beforeEach(run: (test: T) => Promise<void>): void;
+  afterEach(run: (test: T) => Promise<void>): void;
+  /** Whether the new test is a subtest of the running one, and shares its cluster. */
+  isSubtest?(test: T, running: T): boolean;
+  /** Adds to the error of a failed test which objects are not ready, if the runner supports it. */
+  explain?(test: T, cluster: Cluster): Promise<void>;
+}
+
+const CONCURRENT_TESTS_MESSAGE =
+  "tests that run at the same time cannot share what clusterPerTest gives: start one with startCluster() before them, and let each take `await cluster.fork()`";
+
+/** Methods that can be called while the cluster starts: node:test does not wait for a file's first hook before it calls the next. */
+const ASYNC_METHODS: ReadonlySet<PropertyKey> = new Set<keyof Cluster>([
+  "apply",
+  "wait",
+  "get",
+  "list",
+  "exec",
+  "events",
+  "why",
+  "settle",
+  "fork",
+  "snapshot",
+  "restore",
+]);
+
+/**
+ * Returns an object that always stands for the cluster of the current test. Outside of tests it stands for the original, so that each test has what hooks write
+ * before the tests.
+ */
+export const createClusterPerTest = <T>(hooks: RunnerHooks<T>): ClusterPerTest =>
+  (({ thread = false, ...options }: ClusterOptions & { readonly thread?: boolean } = {}) => {
+    validateOptionsStrictly("clusterPerTest", options);
+    // the types do not offer what a cluster in a thread lacks
+    const start = thread ? () => startClusterInThread(options as ThreadOptions) as Promise<unknown> as Promise<Cluster> : () => startCluster(options);
+    return createCurrentClusterProxy(hooks, start);
+  }) as ClusterPerTest;
+
+function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promise<Cluster>): Cluster {
+  let starting: Promise<Cluster> | undefined;
+  let origin: Cluster | undefined;
+  let running: { readonly test: T; readonly cluster?: Cluster; readonly leave?: () => void } | undefined;
+  let leaveOrigin: (() => void) | undefined;
+  /** The number of tests that began while another one was running. */
+  let others = 0;
+  hooks.before(async () => {
+    starting = start();
+    origin = await starting;
+    leaveOrigin = pushKubeconfig(origin.kubeconfigFile);
+  });
+  hooks.beforeEach(async (test) => {
+    if (running) {
+      others++;
+      if (hooks.isSubtest?.(test, running.test)) return;
+      throw new Error(CONCURRENT_TESTS_MESSAGE);
+    }
+    const own: { test: T; cluster?: Cluster; leave?: () => void } = { test };
+    running = own;
+    try {
+      const from = await starting;
+      // waits until controllers have reacted to what hooks wrote
+      await from?.settle();
+      own.cluster = await from?.fork();
+      own.leave = own.cluster && pushKubeconfig(own.cluster.kubeconfigFile);
+    } catch (error) {
+      running = undefined;
+      throw error;
+    }
+  });
+  hooks.afterEach(async (test) => {
+    if (others > 0) {
+      others--;
+      return;
+    }
+    const cluster = running?.cluster;
+    running?.leave?.();
+    running = undefined;
+    if (!cluster) return;
+    await hooks.explain?.(test, cluster);
+    await cluster.stop();
+  });
+  hooks.after(async () => {
+    const ended = starting;
+    starting = undefined;
+    origin = undefined;
+    leaveOrigin?.();
+    await (await ended?.catch(() => {}))?.stop();
+  });
+  const present = (): Cluster | undefined => running?.cluster ?? origin;
+  return new Proxy({} as Cluster, {
+    get(_, name) {
+      const cluster = present();
+      if (cluster) return Reflect.get(cluster, name);
+      const soon = starting;
+      if (soon && ASYNC_METHODS.has(name)) return async (...given: unknown[]) => Reflect.get(await soon, name)(...given);
+      // printing or awaiting the object reads these properties
+      if (typeof name === "symbol" || name === "then" || name === "toJSON") return undefined;
+      throw new Error(`cluster.${name}: there is no cluster yet. It starts before the first test: use it in tests and hooks`);
+    },
+    has: (_, name) => name in (present() ?? {}),
+    // for `{ ...cluster }`
+    ownKeys: () => Reflect.ownKeys(present() ?? {}),
+    getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(present() ?? {}, name),
+  });
+}

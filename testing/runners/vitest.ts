@@ -1,0 +1,114 @@
+/** `import { test } from "mockube/vitest"`: each test that takes `cluster` gets its own. */
+import { type Cluster, type ClusterOptions, startCluster, startClusterInThread, type ThreadCluster } from "mockube";
+import { afterAll, beforeAll, type TestAPI, type TestContext, test as base } from "vitest";
+import { validateOptionsStrictly } from "../../cluster/options/validate.js";
+import { removeProcessTempFolder } from "../../cluster/state/temporary/process-folder.js";
+import { createHookLayers, type Suite, requestedFixture } from "./before-all.js";
+import { hideUserKubeconfig, pushKubeconfig } from "./kubeconfig-env.js";
+import { createBaseClusterCache } from "./base-clusters.js";
+import { explainFailure } from "./failure-report.js";
+
+interface ClusterFixtures {
+  /** The test's own cluster: a copy of one that all tests of a worker share. It exists only for tests that take it, and stops after them. */
+  cluster: Cluster;
+  /** The same in a worker thread, for tests that call kubectl with `execSync`. */
+  threadCluster: ThreadCluster;
+  /** The options of the clusters: `test.extend({ clusterOptions: { from: "manifests", clock: "skipping" } })`. */
+  clusterOptions: ClusterOptions;
+}
+
+// now, because hooks and top-level code run before the first test
+hideUserKubeconfig();
+
+/** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
+const START_MS = 30_000;
+
+/** Shared by all test objects, because Vitest makes a worker's fixtures again for each `extend`. */
+const origins = { here: createBaseClusterCache(startCluster), inThread: createBaseClusterCache(startClusterInThread) };
+
+const layers = createHookLayers({ cluster: origins.here, threadCluster: origins.inThread });
+
+interface WorkerFixtures extends ClusterFixtures {
+  /** Stops the shared clusters with the worker. */
+  clusterOrigins: typeof origins;
+  /** Per file, because other files of the worker may not use mockube. */
+  clusterFile: undefined;
+}
+
+/** `name`: the name of the fixture. */
+async function provideCluster<Name extends "cluster" | "threadCluster">(
+  name: Name,
+  options: object,
+  task: TestContext["task"],
+  use: (cluster: ClusterFixtures[Name]) => Promise<void>,
+) {
+  validateOptionsStrictly("clusterOptions", options);
+  const origin = await layers.clusterFor(name, options, (task.suite ?? task.file) as Suite);
+  const cluster = (await origin.fork()) as ClusterFixtures[Name];
+  const leave = pushKubeconfig(cluster.kubeconfigFile, task);
+  await use(cluster);
+  leave();
+  if (task.result?.state === "fail") await explainFailure(task.result.errors?.at(-1), cluster);
+  await cluster.stop();
+  // Vitest keeps the fixtures of all tests until the end of the file: a thousand clusters would take a gigabyte
+  Reflect.deleteProperty(task.context, name);
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: Vitest's own types have a shape for each way to call it
+type UntypedVitest = Record<"extend" | "beforeAll", (...given: any[]) => any>;
+
+/** The options in the argument of `extend`, if they are a value and not a function. */
+const extractClusterOptions = ([fixtures, ...more]: readonly unknown[]): unknown =>
+  fixtures === "clusterOptions" ? more.at(-1) : [(fixtures as Partial<ClusterFixtures>).clusterOptions].flat()[0];
+
+/**
+ * Adds a `beforeAll` that can write to the clusters of all tests that follow: `test.beforeAll(({ cluster }) => cluster.apply("manifests"))`. `options`: those
+ * of the clusters.
+ */
+function withHooks(test: UntypedVitest, options: unknown): UntypedVitest {
+  const { extend, beforeAll: others = beforeAll } = test;
+  return Object.assign(test, {
+    extend: (...given: unknown[]) => withHooks(extend.apply(test, given), extractClusterOptions(given) ?? options),
+    beforeAll(hook: (...given: never[]) => unknown, timeoutMs?: number) {
+      const name = requestedFixture(hook);
+      if (!name) return Reflect.apply(others, test, [hook, timeoutMs]);
+      const { before, after } = layers.hooksFor(name, hook as () => unknown);
+      // Vitest 4 passes the suite after the fixtures. It reads from the function's text which fixtures a hook needs, and this one needs none
+      const start = function () {
+        // biome-ignore lint/complexity/noArguments: see above
+        return before([...arguments].at(-1), typeof options === "object" ? (options as ClusterOptions) : undefined);
+      };
+      beforeAll(start, timeoutMs ?? START_MS);
+      afterAll(after);
+    },
+  });
+}
+
+const extended = base.extend<WorkerFixtures>({
+  clusterOptions: {},
+  clusterOrigins: [
+    // biome-ignore lint/correctness/noEmptyPattern: Vitest reads from the pattern what a fixture needs
+    async ({}, use) => {
+      await use(origins);
+      await Promise.all([origins.here.stop(), origins.inThread.stop()]);
+      removeProcessTempFolder();
+    },
+    { scope: "worker" },
+  ],
+  clusterFile: [
+    // biome-ignore lint/correctness/noEmptyPattern: see above
+    async ({}, use) => {
+      const restoreKubeconfig = hideUserKubeconfig();
+      await use(undefined);
+      restoreKubeconfig();
+    },
+    { scope: "file", auto: true },
+  ],
+  // `clusterOrigins` is listed, so that Vitest stops the shared clusters
+  cluster: ({ clusterOptions, clusterOrigins: _, task }, use) => provideCluster("cluster", clusterOptions, task, use),
+  threadCluster: ({ clusterOptions, clusterOrigins: _, task }, use) => provideCluster("threadCluster", clusterOptions, task, use),
+});
+
+export const test = withHooks(extended as unknown as UntypedVitest, {}) as unknown as TestAPI<ClusterFixtures>;
+
+export const it: typeof test = test;

@@ -1,0 +1,74 @@
+/** The page about one cluster. */
+import { createHmac } from "node:crypto";
+import type { Cluster } from "../../cluster/index.js";
+import { listenTcp } from "../../cluster/network/tcp-listener.js";
+import type { ControlRoutes } from "../../server/http/control.js";
+import type { NoCourse } from "../lab/state.js";
+import { type FilmStream, follow } from "./films.js";
+import { openPages, type PageSite, sitesBy } from "./server.js";
+import type { Terminals } from "./terminal.js";
+
+/** The default port of the page; any free port if it is in use. */
+const USUAL_PORT = 6480;
+
+export interface ClusterPage {
+  readonly url: string;
+  close(): void;
+}
+
+/**
+ * A token that opens the page of a cluster but cannot be used to log in to the cluster. It stays the same as long as the cluster's credentials, so an open page
+ * survives a restart.
+ */
+export const pageToken = ({ token }: Pick<Cluster, "token">): string => createHmac("sha256", token).update("page").digest("base64url");
+
+interface ClusterSite extends PageSite {
+  stop(): void;
+}
+
+/** What the page of a cluster shows. The cluster is followed from the first request on. */
+export function siteOfCluster(cluster: Cluster, more: ControlRoutes = {}): ClusterSite {
+  let following: FilmStream | undefined;
+  return {
+    cluster,
+    routes: {
+      "GET lab": (): NoCourse => ({}),
+      ...more,
+      "GET film": () => {
+        following ??= follow(cluster);
+        return following.lines();
+      },
+    },
+    stop: () => following?.stop(),
+  };
+}
+
+interface PageSettings {
+  readonly host?: string;
+  readonly port?: number;
+  /** Routes in addition to those of the cluster. */
+  readonly more?: ControlRoutes;
+  readonly terminals?: Terminals;
+}
+
+/** Checks the port before the cluster starts, so that a start does not fail at the end. Error: the operating system's. */
+export async function mustBeFree({ host = "127.0.0.1", port = 0 }: PageSettings): Promise<void> {
+  (await listenTcp(host, port, (socket) => socket.destroy())).close();
+}
+
+export async function openPage(cluster: Cluster, { host = "127.0.0.1", port, more, terminals }: PageSettings = {}): Promise<ClusterPage> {
+  const token = pageToken(cluster);
+  const site = { ...siteOfCluster(cluster, more), terminals };
+  const open = (at: number) => openPages(host, at, sitesBy([[token, () => site]]));
+  const pages = await open(port ?? USUAL_PORT).catch((error: NodeJS.ErrnoException) => {
+    if (port !== undefined || error.code !== "EADDRINUSE") throw error;
+    return open(0);
+  });
+  return {
+    url: pages.link(token),
+    close() {
+      site.stop();
+      pages.close();
+    },
+  };
+}

@@ -1,0 +1,58 @@
+/** The terminals of pages. That of `mockube lab` is a shell on this machine, with the rights of the user who started mockube. */
+import type { WebSocket } from "ws";
+import type { TerminalMessage } from "../terminal/said.js";
+import type { LearnerShell } from "../../labs/engine/shell.js";
+
+export type Terminals = (socket: WebSocket) => void;
+
+/** The most characters on their way to the page. The shell waits for a slow page, so that Ctrl-C takes effect soon. */
+const MOST_UNREAD = 128 * 1024;
+
+/** A shell with a terminal. */
+export interface TerminalShell {
+  onData(hear: (text: string) => void): unknown;
+  onExit(done: () => void): unknown;
+  write(keys: string): void;
+  resize(columns: number, rows: number): void;
+  /** It waits with its output. */
+  pause(): void;
+  resume(): void;
+  /** Its terminal has gone. */
+  kill(): void;
+}
+
+/** Connects a page with a shell until one of them ends. */
+export function joinPage(socket: WebSocket, shell: TerminalShell): void {
+  let unread = 0;
+  shell.onData((text) => {
+    socket.send(text);
+    unread += text.length;
+    if (unread > MOST_UNREAD) shell.pause();
+  });
+  shell.onExit(() => socket.close());
+  const hear = (said: TerminalMessage): void => {
+    if ("keys" in said) shell.write(said.keys);
+    else if ("read" in said) {
+      unread -= said.read;
+      if (unread <= MOST_UNREAD) shell.resume();
+    } else shell.resize(said.columns, said.rows);
+  };
+  socket.on("error", () => {});
+  socket.on("message", (message) => {
+    try {
+      hear(JSON.parse(String(message)) as TerminalMessage);
+    } catch {
+      // the message is invalid, or the shell has just ended
+      socket.close();
+    }
+  });
+  // as when the user closes the window of a terminal
+  socket.on("close", () => shell.kill());
+}
+
+/** Opens a shell for each page that asks for one. Undefined on systems that the library does not support. */
+export async function terminalsFor({ words: [command = "", ...args], env }: LearnerShell, folder: string): Promise<Terminals | undefined> {
+  const library = await import("@lydell/node-pty").catch(() => undefined);
+  if (!library) return undefined;
+  return (socket) => joinPage(socket, library.spawn(command, args, { name: "xterm-256color", cwd: folder, env }));
+}

@@ -1,0 +1,43 @@
+import { keyOf, type PodSummary } from "../film/summary.js";
+import { lookOf, SIGNS } from "../picture/pods.js";
+import type { PodContainer } from "../state.js";
+import type { Words } from "../words/index.js";
+import { stateText } from "./card.js";
+import { Choose } from "./choose.js";
+
+interface PodFactsProps {
+  readonly of: PodSummary;
+  /** Undefined until the server has answered. */
+  readonly containers: readonly PodContainer[] | undefined;
+  readonly words: Words;
+}
+
+/** What `docker ps` would say of the pod. */
+export function PodFacts({ of: pod, containers, words }: PodFactsProps) {
+  const { facts } = words;
+  const look = lookOf(pod);
+  const isFine = look === "ready" && pod.status === "Running";
+  const ports = [...new Set(containers?.flatMap((one) => one.ports))];
+  return (
+    <dl class="pod-facts">
+      <dt>{facts.image}</dt>
+      <dd>
+        {containers?.map(({ name, image }) => (
+          <div key={name}>{image}</div>
+        ))}
+      </dd>
+      <dt>{facts.state}</dt>
+      <dd class={`state ${look}`}>
+        <span aria-hidden="true">{SIGNS[look]}</span> {isFine ? words.runningAndReady : stateText({ look, pod }, words)}
+      </dd>
+      <dt>{facts.restarts}</dt>
+      <dd>{pod.restarts}</dd>
+      <dt>{facts.ports}</dt>
+      <dd>{containers && (ports.join(", ") || words.noPorts)}</dd>
+      <dt>{facts.node}</dt>
+      <dd>{pod.node ? <Choose of={keyOf("Node", "", pod.node)}>{pod.node}</Choose> : words.noNode}</dd>
+      <dt>{facts.address}</dt>
+      <dd>{[pod.ip, pod.host].filter(Boolean).join(" · ") || "–"}</dd>
+    </dl>
+  );
+}
