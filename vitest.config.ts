@@ -11,7 +11,7 @@ export const SYSTEM_TESTS = [
   "test/packaging/package.test.ts",
   "test/testing/runners/runners.test.ts",
   "test/testing/envtest/envtest.test.ts",
-  "test/cli/run/run.test.ts",
+  "test/testing/run/run.test.ts",
   // labs, classes and browsers
   "test/labs/engine/labs.test.ts",
   "test/labs/engine/exam.test.ts",
@@ -36,7 +36,7 @@ export const SYSTEM_TESTS = [
   "test/cli/dns-setup.test.ts",
   "test/cli/ends.test.ts",
   "test/cli/images.test.ts",
-  "test/cli/load/play.test.ts",
+  "test/testing/load/play.test.ts",
   "test/cli/messages.test.ts",
   "test/cli/node.test.ts",
   "test/cli/nodes.test.ts",

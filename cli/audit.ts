@@ -1,8 +1,8 @@
 import { type Command, Option } from "commander";
 import type { AuditPolicy, AuditSettings } from "../cluster/index.js";
-import { CliError } from "./errors.js";
+import { CliError } from "../client/user-error.js";
 import { number } from "./flags.js";
-import { openLogFile } from "./log-file.js";
+import { openLogFile } from "../server/audit/log-file.js";
 
 /** Flags of the audit log, with kube-apiserver's names. */
 export interface AuditFlags {

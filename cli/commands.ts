@@ -1,6 +1,6 @@
 /** The commands in the order of the help. Each is loaded on demand, so that it does not wait for the others. */
 import type { Command } from "commander";
-import { CliError } from "./errors.js";
+import { CliError } from "../client/user-error.js";
 import { warn } from "./print.js";
 
 type LoadCommand = () => Promise<Command>;
@@ -8,7 +8,7 @@ type LoadCommand = () => Promise<Command>;
 const COMMANDS: Readonly<Record<string, LoadCommand>> = {
   up: async () => (await import("./up.js")).upCommand(),
   exec: async () => (await import("./exec.js")).execCommand(),
-  run: async () => (await import("./run/index.js")).runCommand(),
+  run: async () => (await import("./run.js")).runCommand(),
   kubeconfig: async () => (await import("./kubeconfig.js")).kubeconfigCommand(),
   node: async () => (await import("./node.js")).nodeCommand(),
   nodes: async () => (await import("./nodes/index.js")).nodesCommand(),
@@ -21,8 +21,8 @@ const COMMANDS: Readonly<Record<string, LoadCommand>> = {
   fault: async () => (await import("./fault.js")).faultCommand(),
   snapshot: async () => (await import("./snapshot.js")).snapshotCommand(),
   ui: async () => (await import("./ui.js")).uiCommand(),
-  lab: async () => (await import("../labs/engine/index.js")).labCommand(),
-  class: async () => (await import("../labs/class/index.js")).classCommand(),
+  lab: async () => (await import("./lab/index.js")).labCommand(),
+  class: async () => (await import("./class/index.js")).classCommand(),
   export: async () => (await import("./data/export.js")).exportCommand(),
   import: async () => (await import("./data/import.js")).importCommand(),
   record: async () => (await import("./data/record.js")).recordCommand(),

@@ -7,14 +7,14 @@ import { pointToKubeconfig } from "../cluster/identity/environment.js";
 import { keepFolder, removeFolder, temporaryFolder } from "../cluster/state/temporary/index.js";
 import { type AuditFlags, addAuditFlags, auditLog } from "./audit.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
-import { CliError } from "./errors.js";
+import { CliError } from "../client/user-error.js";
 import { addClusterFlags, type ClusterFlags, SHORTEST_STOP_MS } from "./flags.js";
-import { makeFolder } from "./folder.js";
+import { makeFolder } from "../cluster/state/make-folder.js";
 import { programsOf } from "./images.js";
 import { withPools } from "./node-pools.js";
 import { warn } from "./print.js";
-import { quote } from "./shell.js";
-import { withWatchdog } from "./watchdog.js";
+import { quote } from "../testing/process/shell-quote.js";
+import { withWatchdog } from "../testing/process/watchdog.js";
 
 export function execCommand(): Command {
   const command = new Command("exec")

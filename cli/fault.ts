@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { FAULT_TYPES, OTHER_FAULT_TYPES, REQUEST_FAULT_TYPES } from "../server/faults/options.js";
-import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
+import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
 import { print, tell } from "./print.js";
 
 interface FaultRow {

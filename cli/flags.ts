@@ -6,7 +6,7 @@ import { normalizeHost } from "../cluster/identity/certificate-names.js";
 import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, PACES } from "../cluster/options/index.js";
 import { PODS_MODES, type PodsMode } from "../dns/plugins/kubernetes/answer.js";
 import { findRelease, KUBERNETES_VERSIONS, NEWEST } from "../api/kinds/releases/index.js";
-import { CliError } from "./errors.js";
+import { CliError } from "../client/user-error.js";
 import { addImageFlag, type ImageFlags } from "./images.js";
 
 /** The default folder of a cluster. */

@@ -1,8 +1,8 @@
 import { Command } from "commander";
 import { canonicalImage, imageID, imageSize } from "../kubelet/identity.js";
 import { parseReference } from "../kubelet/images/reference.js";
-import { addTargetFlags, type ClusterApi, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
-import { CliError } from "./errors.js";
+import { addTargetFlags, type ClusterApi, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
+import { CliError } from "../client/user-error.js";
 import { print, tell } from "./print.js";
 
 const NODES = "/api/v1/nodes";

@@ -3,11 +3,11 @@ import { readFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { Command } from "commander";
-import { kubeconfigFiles } from "./api.js";
-import { CliError } from "./errors.js";
+import { kubeconfigFiles } from "./target.js";
+import { CliError } from "../client/user-error.js";
 import { DEFAULT_STATE } from "./flags.js";
 import { print, printFile } from "./print.js";
-import { quote } from "./shell.js";
+import { quote } from "../testing/process/shell-quote.js";
 
 interface KubeconfigFlags {
   readonly state: string;

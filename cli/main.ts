@@ -1,9 +1,9 @@
 import { Command, CommanderError } from "commander";
 import { commandsFor } from "./commands.js";
-import { complain, complainOfBug, complainOfUsage } from "./complain.js";
-import { CliError } from "./errors.js";
+import { complain, complainOfBug, complainOfUsage } from "./print-error.js";
+import { CliError } from "../client/user-error.js";
 import { endFailedContainer } from "./images.js";
-import { endWhenUnread } from "./unread.js";
+import { endWhenUnread } from "./broken-pipe.js";
 
 const program = new Command("mockube")
   .description("A Kubernetes control plane in one process: API server, controllers, volumes and DNS. It works offline.")

@@ -3,8 +3,8 @@ import type { NodePool } from "../cluster/index.js";
 import type { Node } from "../client/api.js";
 import { type NodeMachine, nodeOf, POOL, ZONES } from "../kubelet/node/pools.js";
 import { BETA_ZONE, HOSTNAME, ZONE } from "../api/kinds/core/node/labels.js";
-import { type ClusterApi, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
-import { CliError } from "./errors.js";
+import { type ClusterApi, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
+import { CliError } from "../client/user-error.js";
 import { number } from "./flags.js";
 import { print } from "./print.js";
 

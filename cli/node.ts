@@ -1,8 +1,8 @@
 import { Command } from "commander";
 import { objectPath } from "../client/paths.js";
 import { STOPPED } from "../kubelet/node/status.js";
-import { type ClusterApi, addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
-import { CliError } from "./errors.js";
+import { type ClusterApi, addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
+import { CliError } from "../client/user-error.js";
 import { nodeAddCommand } from "./node-add.js";
 import { print } from "./print.js";
 

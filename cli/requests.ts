@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import type { AuditEvent } from "../cluster/index.js";
-import { addTargetFlags, connect, kubeconfigOf, type TargetFlags } from "./api.js";
+import { addTargetFlags, connect, kubeconfigOf, type TargetFlags } from "./target.js";
 import { dim, green, print, printJson, red, tell } from "./print.js";
 
 interface RequestFlags extends TargetFlags {

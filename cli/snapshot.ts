@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
+import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
 import { print, tell } from "./print.js";
 
 interface SnapshotRow {

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { Command } from "commander";
-import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
+import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
 import { print } from "./print.js";
 
 /** The program that opens a link in the default browser. */

@@ -7,12 +7,12 @@ import { readTokenFile } from "../server/auth/token-file.js";
 import { StorageError, sqliteName } from "../storage/index.js";
 import { resolveKubernetesVersion } from "../cluster/state/version-file.js";
 import { unsupportedNodeMessage } from "../cluster/options/node-version.js";
-import { admissionSettings } from "./admission.js";
+import { admissionSettings } from "../cluster/options/admission-config.js";
 import { type AuditFlags, addAuditFlags, auditLog } from "./audit.js";
-import { missingClassesIn } from "./data/classes.js";
+import { missingClassesIn } from "./data/storage-classes.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
 import { whenOrphaned } from "../testing/envtest/parent.js";
-import { CliError } from "./errors.js";
+import { CliError } from "../client/user-error.js";
 import {
   addClusterFlags,
   addDnsFlags,
@@ -26,19 +26,19 @@ import {
   number,
   SHORTEST_STOP_MS,
 } from "./flags.js";
-import { makeFolder, removeEmpty } from "./folder.js";
+import { makeFolder, removeEmpty } from "../cluster/state/make-folder.js";
 import { giveBackWhenIdle, restrainHeap } from "./idle.js";
-import { ignoredByOld, ignoredInMemory } from "./ignored.js";
+import { ignoredByOld, ignoredInMemory } from "./ignored-flags.js";
 import { programsOf } from "./images.js";
 import { createLog, LEVELS } from "./log.js";
 import { mustBeFree, openPage, type ClusterPage } from "../ui/server/index.js";
 import { withPools } from "./node-pools.js";
 import { dim, print, tell, warn } from "./print.js";
 import { addServiceAccountFlags, serviceAccountOptions } from "./serviceaccounts.js";
-import { quote } from "./shell.js";
+import { quote } from "../testing/process/shell-quote.js";
 import { untilSignal } from "./signals.js";
 import { spinner } from "./spinner.js";
-import { sayLastLine, untilUnread } from "./unread.js";
+import { sayLastLine, untilUnread } from "./broken-pipe.js";
 import { addWebhookFlags, type WebhookFlags } from "./webhooks.js";
 
 interface UpFlags extends ClusterFlags, DnsFlags, ServiceAccountOptions, WebhookFlags, AuditFlags, DataFlags {

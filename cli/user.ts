@@ -3,10 +3,10 @@ import { homedir } from "node:os";
 import path from "node:path";
 import { Command } from "commander";
 import { objectPath } from "../client/paths.js";
-import { type ClusterApi, addTargetFlags, connect, kubeconfigFiles, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
-import { CliError } from "./errors.js";
+import { type ClusterApi, addTargetFlags, connect, kubeconfigFiles, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
+import { CliError } from "../client/user-error.js";
 import { print, printFile, tell } from "./print.js";
-import { quote } from "./shell.js";
+import { quote } from "../testing/process/shell-quote.js";
 import type { UserCredential } from "../cluster/identity/users.js";
 
 interface AddFlags extends TargetFlags {

@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import type { Explanation } from "../cluster/index.js";
-import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./api.js";
-import { CliError } from "./errors.js";
+import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
+import { CliError } from "../client/user-error.js";
 import { languageOption } from "./language.js";
 import { linesOf, print, printJson } from "./print.js";
 

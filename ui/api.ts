@@ -1,5 +1,5 @@
 /** Sends requests to the server of the page. */
-import { SOCKET_PROTOCOL } from "./terminal/said.js";
+import { SOCKET_PROTOCOL } from "./terminal/protocol.js";
 
 export interface PageApi {
   /** The answer to a request. Throws an Error with the server's message if it is refused. */

@@ -1,8 +1,8 @@
 import { Command } from "commander";
-import { addTargetFlags, connect, kubeconfigOf, type TargetFlags } from "../api.js";
+import { addTargetFlags, connect, kubeconfigOf, type TargetFlags } from "../target.js";
 import { print } from "../print.js";
 import { mustBeMockube } from "./mockube-only.js";
-import { describeExport } from "./told.js";
+import { describeExport } from "./summary.js";
 
 interface ExportFlags extends TargetFlags {
   readonly all?: boolean;

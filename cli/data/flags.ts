@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import type { Cluster } from "../../cluster/index.js";
 import { tell } from "../print.js";
-import { describeExport } from "./told.js";
+import { describeExport } from "./summary.js";
 
 /** Objects that a cluster starts with, and where they are written when it stops. */
 export interface DataFlags {

@@ -1,9 +1,9 @@
 import { Command } from "commander";
-import { addTargetFlags, connect, kubeconfigOf, type TargetFlags } from "../api.js";
-import { CliError } from "../errors.js";
+import { addTargetFlags, connect, kubeconfigOf, type TargetFlags } from "../target.js";
+import { CliError } from "../../client/user-error.js";
 import { print } from "../print.js";
 import { mustBeMockube } from "./mockube-only.js";
-import { formatCount } from "./told.js";
+import { formatCount } from "./summary.js";
 
 interface ImportFlags extends TargetFlags {
   readonly namespace?: string;

@@ -1,5 +1,5 @@
-import type { ClusterApi } from "../api.js";
-import { CliError } from "../errors.js";
+import type { ClusterApi } from "../target.js";
+import { CliError } from "../../client/user-error.js";
 
 /** Whether it is a cluster of mockube's. Throws a CliError if no server answers. */
 export async function isMockube(api: ClusterApi): Promise<boolean> {

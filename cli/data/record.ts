@@ -1,11 +1,11 @@
 import os from "node:os";
 import path from "node:path";
 import { Command } from "commander";
-import { kubeconfigFiles } from "../api.js";
-import { about } from "../errors.js";
+import { kubeconfigFiles } from "../target.js";
+import { about } from "../../client/user-error.js";
 import { names } from "../flags.js";
 import { print } from "../print.js";
-import { describeExport } from "./told.js";
+import { describeExport } from "./summary.js";
 
 interface RecordFlags {
   readonly context?: string;

@@ -33,7 +33,7 @@ const MARK = '# mockube: made by "mockube dns install", taken away by "mockube d
 /** Whether the text of a file is one that `mockube dns install` wrote. */
 export const isOurs = (text: string): boolean => text.startsWith("# mockube:");
 
-/** One way to configure a resolver. systemd-resolved and dnsmasq have two; find.ts chooses. */
+/** One way to configure a resolver. systemd-resolved and dnsmasq have two; detect.ts chooses. */
 interface ResolverMethod {
   readonly resolver: ResolverName;
   readonly files: (at: Responder, folder?: string) => Readonly<Record<string, readonly string[]>>;

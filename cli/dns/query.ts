@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import type { DnsQueryResult } from "../../cluster/control/dns-query.js";
-import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "../api.js";
+import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "../target.js";
 import { dim, print, printJson } from "../print.js";
 
 interface QueryFlags extends TargetFlags {

@@ -1,12 +1,12 @@
 import path from "node:path";
 import { Command, Option } from "commander";
 import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
-import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "../api.js";
-import { CliError } from "../errors.js";
+import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "../target.js";
+import { CliError } from "../../client/user-error.js";
 import { number } from "../flags.js";
 import { print, printFile, tell } from "../print.js";
-import { install, machineAt, oursAmong, refuseForeign, remove } from "./act.js";
-import { dnsmasqFolder, resolverOf, wayOf } from "./find.js";
+import { install, machineAt, oursAmong, refuseForeign, remove } from "./install.js";
+import { dnsmasqFolder, resolverOf, wayOf } from "./detect.js";
 import { installScript, isOurs, placesOf, RESOLVERS, type ResolverName, type Responder, removeScript, setupOf } from "./plan.js";
 
 interface SetupFlags extends TargetFlags {

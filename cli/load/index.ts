@@ -1,10 +1,10 @@
 import { Command, InvalidArgumentError } from "commander";
-import { addTargetFlags, type ClusterApi, connect, kubeconfigOf, type TargetFlags } from "../api.js";
-import { formatCount } from "../data/told.js";
-import { CliError } from "../errors.js";
+import { addTargetFlags, type ClusterApi, connect, kubeconfigOf, type TargetFlags } from "../target.js";
+import { formatCount } from "../data/summary.js";
+import { CliError } from "../../client/user-error.js";
 import { print, printJson, progress, tell } from "../print.js";
 import { untilSignal } from "../signals.js";
-import type { LoadSource, LoadTarget } from "./source.js";
+import type { LoadSource, LoadTarget } from "../../testing/load/source.js";
 
 interface LoadRunFlags extends TargetFlags {
   readonly auditLog?: string;
@@ -51,10 +51,10 @@ async function load(file: string | undefined, flags: LoadRunFlags, command: Comm
   const { auditLog, speed } = flags;
   if ((file === undefined) === (auditLog === undefined)) throw new CliError("name either a file that describes the load, or an audit log with --audit-log");
   if (speed !== undefined && auditLog === undefined) throw new CliError("--speed is about --audit-log, which is not given");
-  const description = file === undefined ? undefined : await (await import("./description.js")).readDescription(file);
+  const description = file === undefined ? undefined : await (await import("../../testing/load/description.js")).readDescription(file);
   const api = await connect(kubeconfigOf(command, flags));
-  await (await import("./agreement.js")).mustAgree(api, flags.yes === true);
-  const { describedSource, recordedSource } = await import("./source.js");
+  await (await import("./confirm.js")).mustAgree(api, flags.yes === true);
+  const { describedSource, recordedSource } = await import("../../testing/load/source.js");
   const errors = await run(api, flags, (target) =>
     description ? describedSource(description, target) : Promise.resolve(recordedSource(auditLog as string, speed ?? 1, target)),
   );
@@ -66,10 +66,10 @@ const REFRESH_MS = 250;
 /** Returns how many requests have failed. */
 async function run(api: ClusterApi, { clean = false, json }: LoadRunFlags, open: (target: LoadTarget) => Promise<LoadSource>): Promise<number> {
   const { createTransport: remoteServer } = await import("../../client/remote/transport.js");
-  const { formatSummary, LoadReport } = await import("./report.js");
-  const { play } = await import("./player.js");
-  const { watchPods } = await import("./pod-watch.js");
-  const { removeOwned } = await import("./owned.js");
+  const { formatSummary, LoadReport } = await import("../../testing/load/report.js");
+  const { play } = await import("../../testing/load/player.js");
+  const { watchPods } = await import("../../testing/load/pod-watch.js");
+  const { removeOwned } = await import("../../testing/load/owned.js");
   const server = remoteServer(api.access);
   const stop = new AbortController();
   const { signal } = stop;

@@ -3,9 +3,9 @@ import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import type { Node } from "../../client/api.js";
-import { canAsk, mustSayYes } from "../agree.js";
-import { type ClusterApi, connect, kubeconfigFiles, requireSuccess } from "../api.js";
-import { CliError } from "../errors.js";
+import { canAsk, mustSayYes } from "../confirm.js";
+import { type ClusterApi, connect, kubeconfigFiles, requireSuccess } from "../target.js";
+import { CliError } from "../../client/user-error.js";
 
 interface NodesTarget extends ClusterApi {
   /** A name for the cluster that no other one has. */

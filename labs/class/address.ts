@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import os from "node:os";
 import { isUnspecifiedAddress } from "../../cluster/identity/certificate-names.js";
-import { CliError } from "../../cli/errors.js";
+import { CliError } from "../../client/user-error.js";
 
 export interface ClassAddress {
   /** An address of this machine, or one that stands for all its addresses. */

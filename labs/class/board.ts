@@ -2,7 +2,7 @@
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { Board } from "../../ui/class/state.js";
 import { visitToken } from "../../ui/class/tokens.js";
-import { CliError } from "../../cli/errors.js";
+import { CliError } from "../../client/user-error.js";
 import { inLanguage } from "../engine/format.js";
 import type { Learner } from "./learner.js";
 import type { Lesson } from "./lesson.js";

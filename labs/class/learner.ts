@@ -9,7 +9,7 @@ import { SHORTEST_STOP_MS } from "../../cli/flags.js";
 import { restartStep } from "../engine/course.js";
 import { type Progress, stepIn } from "../engine/progress.js";
 import { pageToken, siteOfCluster } from "../../ui/server/index.js";
-import { labRoutes } from "../../ui/server/lab.js";
+import { labRoutes } from "../engine/routes.js";
 import type { PageSite } from "../../ui/server/server.js";
 import type { ClassAddress } from "./address.js";
 import type { Laptops } from "./terminal/laptops.js";

@@ -5,7 +5,7 @@ import type { Cluster } from "../../cluster/index.js";
 import type { Limiter } from "../../client/limiter.js";
 import { decodeText } from "../../api/kinds/text.js";
 import type { Kit } from "../../ui/class/state.js";
-import { connect } from "../../cli/api.js";
+import { connect } from "../../cli/target.js";
 import { environmentFor } from "../../cli/exec.js";
 import { type Lab, layOut } from "../engine/format.js";
 import { firstStep, isMarked, markStep, type Progress, progressOf } from "../engine/progress.js";

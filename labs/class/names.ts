@@ -1,5 +1,5 @@
 /** The learners of a class. Pure. */
-import { CliError } from "../../cli/errors.js";
+import { CliError } from "../../client/user-error.js";
 
 export interface LearnerName {
   readonly name: string;

@@ -1,5 +1,5 @@
 import { createServer } from "node:net";
-import { CliError } from "../../cli/errors.js";
+import { CliError } from "../../client/user-error.js";
 import type { LearnerName } from "./names.js";
 import type { Roster } from "./roster.js";
 

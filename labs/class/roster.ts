@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
-import { CliError } from "../../cli/errors.js";
+import { CliError } from "../../client/user-error.js";
 
 export interface Roster {
   /** Opens the board. */

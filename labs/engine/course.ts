@@ -1,6 +1,6 @@
 /** What a learner can do at each step of a lab, on the command line and on the page. */
-import type { ClusterApi } from "../../cli/api.js";
-import { CliError } from "../../cli/errors.js";
+import type { ClusterApi } from "../../cli/target.js";
+import { CliError } from "../../client/user-error.js";
 import type { CheckFailure } from "./check.js";
 import { run } from "./commands.js";
 import { isDone, markDone } from "./done.js";

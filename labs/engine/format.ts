@@ -4,7 +4,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { readTextFile } from "../../cluster/options/text-file.js";
-import { CliError } from "../../cli/errors.js";
+import { CliError } from "../../client/user-error.js";
 import { type StepWords, type LabWords, wordsOf } from "./words.js";
 
 /** A condition that must be true when a step is done. */

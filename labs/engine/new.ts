@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { CliError } from "../../cli/errors.js";
+import { CliError } from "../../client/user-error.js";
 import { print } from "../../cli/print.js";
 
 /** The files of a new lab, which can be played at once and then edited. */

@@ -1,7 +1,7 @@
 /** The learner's progress, kept in the cluster itself: it survives a restart, and a snapshot restores it with the rest. */
 import type { KubeObject } from "../../api/kinds/object.js";
-import { type ClusterApi, requireSuccess } from "../../cli/api.js";
-import { CliError } from "../../cli/errors.js";
+import { type ClusterApi, requireSuccess } from "../../cli/target.js";
+import { CliError } from "../../client/user-error.js";
 import { type Lab, placeOf } from "./format.js";
 
 export interface Progress {

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { quote } from "../../cli/shell.js";
+import { quote } from "../../testing/process/shell-quote.js";
 
 export interface LearnerShell {
   readonly words: readonly string[];

@@ -1,5 +1,5 @@
 /** What learners do in a lab, independent of the terminal. */
-import { CliError } from "../../cli/errors.js";
+import { CliError } from "../../client/user-error.js";
 import { type CheckFailure, failuresOf, type CheckContext } from "./check.js";
 import { inTurnAt, run } from "./commands.js";
 import type { Lab, StepDefinition } from "./format.js";

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { install, type ResolverMachine, machineAt, oursAmong, remove } from "../../cli/dns/act.js";
-import { type MachineFiles, resolverOf, wayOf } from "../../cli/dns/find.js";
+import { install, type ResolverMachine, machineAt, oursAmong, remove } from "../../cli/dns/install.js";
+import { type MachineFiles, resolverOf, wayOf } from "../../cli/dns/detect.js";
 import { installScript, type ResolverRemoval, placesOf, RESOLVERS, type ResolverName, setupOf, type WayName } from "../../cli/dns/plan.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 

@@ -4,7 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { quote } from "../../cli/shell.js";
+import { quote } from "../../testing/process/shell-quote.js";
 import { buildOnce, mockube, run, type Started } from "./mockube.js";
 
 const MINE = `apiVersion: v1

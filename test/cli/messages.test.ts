@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { explain } from "../../cli/errors.js";
+import { explain } from "../../client/user-error.js";
 import { buildOnce, mockube, run, type Started } from "./mockube.js";
 import { WAIT_MS } from "../support/wait-for.js";
 

@@ -4,9 +4,9 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { Command } from "commander";
 import { sqliteName } from "../../storage/index.js";
-import { CliError } from "../../cli/errors.js";
+import { CliError } from "../../client/user-error.js";
 import { kubernetesVersionOption } from "../../cli/flags.js";
-import { makeFolder } from "../../cli/folder.js";
+import { makeFolder } from "../../cluster/state/make-folder.js";
 import { print, warn } from "../../cli/print.js";
 import { isOurs, kubectlScript, serverScript } from "./scripts.js";
 

@@ -6,7 +6,7 @@ import { parseCIDRSloppy } from "../../api/machinery/ip.js";
 import { readTokenFile } from "../../server/auth/token-file.js";
 import { FLAGS } from "../../server/http/flags.js";
 import { validatePluginFlags } from "../../server/pipeline/admission/plugin-flags.js";
-import { admissionSettings } from "../../cli/admission.js";
+import { admissionSettings } from "../../cluster/options/admission-config.js";
 import type { AuditFlags } from "../../cli/audit.js";
 import { type EnvtestFlags, listOf, getFlagValue } from "./arguments.js";
 

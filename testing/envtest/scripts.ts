@@ -1,6 +1,6 @@
 /** The files that envtest starts: small shell scripts, because a shell answers `--help` faster than Node starts. */
 import { FLAGS } from "../../server/http/flags.js";
-import { quote } from "../../cli/shell.js";
+import { quote } from "../process/shell-quote.js";
 import { PARENT } from "./parent.js";
 import { VERSION_VARIABLE } from "./wire.js";
 

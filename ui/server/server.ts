@@ -7,7 +7,7 @@ import type { Cluster } from "../../cluster/index.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { ApiError } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import { CliError, explain } from "../../cli/errors.js";
+import { CliError, explain } from "../../client/user-error.js";
 import { fileAt, sendFile } from "./files.js";
 import { isFromElsewhere, isNameOf } from "./hosts.js";
 import { acceptSockets } from "./sockets.js";

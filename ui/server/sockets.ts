@@ -1,7 +1,7 @@
 /** The WebSocket connections of the page's terminals. */
 import type { Server } from "node:http";
 import type { WebSocketServer } from "ws";
-import { SOCKET_PROTOCOL } from "../terminal/said.js";
+import { SOCKET_PROTOCOL } from "../terminal/protocol.js";
 import { isFromElsewhere, isNameOf } from "./hosts.js";
 import type { SiteFinder } from "./server.js";
 

@@ -1,6 +1,6 @@
 /** The terminals of pages. That of `mockube lab` is a shell on this machine, with the rights of the user who started mockube. */
 import type { WebSocket } from "ws";
-import type { TerminalMessage } from "../terminal/said.js";
+import type { TerminalMessage } from "../terminal/protocol.js";
 import type { LearnerShell } from "../../labs/engine/shell.js";
 
 export type Terminals = (socket: WebSocket) => void;

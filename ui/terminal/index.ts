@@ -1,7 +1,7 @@
 /** The terminal of the page. It is loaded only for a lab, because the library is larger than the rest of the page. */
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
-import type { TerminalMessage } from "./said.js";
+import type { TerminalMessage } from "./protocol.js";
 
 export interface TerminalScreen {
   /** Puts text at the prompt. */

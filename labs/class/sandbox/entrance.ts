@@ -1,6 +1,6 @@
 /** The command line with which kubectl begins in its sandbox, and what it may use there. Pure. */
 import type { SandboxNamespaces } from "./namespaces.js";
-import type { SandboxTools } from "../../../cli/namespaces/tools.js";
+import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 
 const MIB = 1024 ** 2;
 /** What one command may use; see setrlimit(2). */

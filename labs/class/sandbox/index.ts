@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { removeFolder, temporaryFolder } from "../../../cluster/state/temporary/index.js";
 import { createPlaces } from "./places.js";
 import { createSandbox } from "./sandbox.js";
-import { findTools, type SandboxTools } from "../../../cli/namespaces/tools.js";
+import { findTools, type SandboxTools } from "../../../testing/namespaces/tools.js";
 import type { Sandbox, SandboxOptions } from "./types.js";
 
 export { SandboxBusy } from "./types.js";

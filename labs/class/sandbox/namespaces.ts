@@ -1,6 +1,6 @@
 /** The namespaces of one learner. Two processes that only wait keep them; when they end, the kernel ends all commands there and removes all mounts. */
-import { hold } from "../../../cli/namespaces/holder.js";
-import type { SandboxTools } from "../../../cli/namespaces/tools.js";
+import { hold } from "../../../testing/namespaces/holder.js";
+import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 import type { SandboxOptions } from "./types.js";
 
 export interface SandboxNamespaces {

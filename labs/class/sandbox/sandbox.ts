@@ -2,14 +2,14 @@
 import { closeSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { release } from "node:os";
-import { createDoorman, type Doorman } from "../../../cli/namespaces/doorman.js";
+import { createDoorman, type Doorman } from "../../../testing/namespaces/socket-broker.js";
 import { variablesOf, wordsToEnter } from "./entrance.js";
 import { openFolder } from "./folder.js";
 import { openNamespaces, type SandboxNamespaces } from "./namespaces.js";
 import { startPiped } from "./piped.js";
 import type { SandboxPlaces } from "./places.js";
 import { startOnTerminal } from "./terminal.js";
-import type { SandboxTools } from "../../../cli/namespaces/tools.js";
+import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 import { type Sandbox, SandboxBusy, type SandboxedCommand, type SandboxedProcess, type SandboxOptions } from "./types.js";
 
 /** The longest time for one command: `kubectl get --watch`, or a shell in a pod. */

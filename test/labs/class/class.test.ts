@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { connect } from "../../../cli/api.js";
+import { connect } from "../../../cli/target.js";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
 import { forget } from "../../../labs/engine/forget.js";
 import { writeHandouts } from "../../../labs/class/handouts.js";

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import WebSocket from "ws";
 import { openPages, type PageServer, sitesBy } from "../../../ui/server/server.js";
 import { terminalsFor } from "../../../ui/server/terminal.js";
-import type { TerminalMessage } from "../../../ui/terminal/said.js";
+import type { TerminalMessage } from "../../../ui/terminal/protocol.js";
 import { waitFor } from "../../support/wait-for.js";
 
 let pages: PageServer;

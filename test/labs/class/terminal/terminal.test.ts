@@ -6,7 +6,7 @@ import { WebSocket } from "ws";
 import { type LabClass, openClass } from "../../../../labs/class/class.js";
 import type { CheckResult } from "../../../../ui/lab/state.js";
 import { serverWith } from "../../../../ui/api.js";
-import { SOCKET_PROTOCOL, type TerminalMessage } from "../../../../ui/terminal/said.js";
+import { SOCKET_PROTOCOL, type TerminalMessage } from "../../../../ui/terminal/protocol.js";
 import { describeSandboxed, SANDBOX } from "./sandbox.js";
 
 const LAB = "level: beginner\nminutes: 10\nsteps:\n- checks: [{name: note, run: cat note, prints: kept}]\n  solution: echo kept > note\n";

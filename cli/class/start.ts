@@ -1,0 +1,94 @@
+/** The action of `mockube class`, loaded when it runs, because other commands do not need it. */
+import { realpath } from "node:fs/promises";
+import path from "node:path";
+import type { ClusterOptions } from "../../cluster/index.js";
+import { readTextFile } from "../../cluster/options/text-file.js";
+import { explain } from "../../client/user-error.js";
+import { giveBackWhenIdle } from "../idle.js";
+import { dim, print, tell, warn } from "../print.js";
+import { untilSignal } from "../signals.js";
+import { spinner } from "../spinner.js";
+import { addressOf, isLocal, ownAddresses } from "../../labs/class/address.js";
+import { type LabClass, openClass } from "../../labs/class/class.js";
+import { type Handouts, table, writeHandouts } from "../../labs/class/handouts.js";
+import { namesIn, namesInTable, numbered } from "../../labs/class/names.js";
+import { sandboxFor } from "../../labs/class/sandbox/index.js";
+import type { OpenSandbox } from "../../labs/class/terminal/laptop.js";
+
+export interface ClassFlags {
+  readonly learners?: number;
+  readonly names?: readonly string[];
+  readonly namesFile?: string;
+  readonly lab?: string;
+  readonly again?: boolean;
+  readonly host: string;
+  readonly port?: number;
+  readonly state: string;
+  readonly language: string;
+  readonly pace: NonNullable<ClusterOptions["pace"]>;
+}
+
+async function namesOf({ learners, names, namesFile }: ClassFlags): Promise<readonly string[] | undefined> {
+  if (namesFile !== undefined) {
+    const text = await readTextFile(namesFile);
+    return /\.(csv|tsv)$/i.test(namesFile) ? namesInTable(text) : namesIn(text);
+  }
+  return names ?? (learners === undefined ? undefined : numbered(learners));
+}
+
+export async function startClass(flags: ClassFlags): Promise<void> {
+  const began = performance.now();
+  const signalled = untilSignal();
+  const folder = path.resolve(flags.state);
+  const address = addressOf(flags.host);
+  const { lab, again, port, language, pace } = flags;
+  const names = await namesOf(flags);
+  const progress = await spinner();
+  const onProgress = (ready: number, all: number): void => progress.step(`Starting: ${ready} of ${all} clusters are ready`);
+  const sandbox = await sandboxHere();
+  const opened = await openClass({
+    ...{ folder, address, names, lab, again, port, language, pace, onProgress },
+    ...(typeof sandbox === "string" ? {} : { sandbox }),
+  }).finally(() => progress.fail());
+  try {
+    const handouts = await writeHandouts(folder, opened.learners);
+    const seconds = ((performance.now() - began) / 1000).toFixed(1);
+    print(...table(opened.learners), "", ...summary(opened, handouts, seconds));
+    for (const { name, error } of opened.failed) warn(`the cluster of ${name} did not start: ${explain(error)}`);
+    if (typeof sandbox === "string") warn(`the pages have no terminals, so learners need kubectl on their own machines: ${sandbox}`);
+    if (isLocal(address)) warn(`only this machine can open these links. For others: ${hostsToChoose()}`);
+    giveBackWhenIdle();
+    await signalled;
+    tell("", "Stopping");
+  } finally {
+    await opened.stop();
+  }
+}
+
+/** Makes sandboxes for the kubectl of this machine; a sentence says why there are none. */
+async function sandboxHere(): Promise<OpenSandbox | string> {
+  const folders = (process.env.PATH ?? "").split(path.delimiter);
+  const files = await Promise.all(folders.map((folder) => realpath(path.join(folder, "kubectl")).catch(() => undefined)));
+  const kubectl = files.find(Boolean);
+  return kubectl === undefined ? "there is no kubectl on this machine" : sandboxFor(kubectl);
+}
+
+const hostsToChoose = (): string =>
+  ownAddresses()
+    .map((address) => `--host ${address}`)
+    .join(" or ") || "--host ADDRESS";
+
+function summary({ lab, url, link, learners }: LabClass, { links, kubeconfigs }: Handouts, seconds: string): readonly string[] {
+  const line = (name: string, value: string): string => `  ${dim(name.padEnd(13))}${value}`;
+  const ports = learners.map(({ port }) => port).sort((a, b) => a - b);
+  return [
+    `mockube is ready (${learners.length} ${learners.length === 1 ? "learner" : "learners"}, ${seconds} s)`,
+    line("board", link),
+    line("", "for you alone: it opens all pages"),
+    line("address", `${url} (learners type their code there)`),
+    line("lab", lab.name),
+    line("links", links),
+    line("kubeconfigs", kubeconfigs),
+    line("kubectl", ports.length === 1 ? `port ${ports[0]}` : `ports ${ports[0]} to ${ports.at(-1)}`),
+  ];
+}

@@ -1,0 +1,106 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { CliError } from "../../client/user-error.js";
+import type { MachineFiles } from "./detect.js";
+import { type CommandLines, isOurs, type ResolverRemoval, type ResolverSetup } from "./plan.js";
+
+/** The machine whose resolver is configured. */
+export interface ResolverMachine extends MachineFiles {
+  write(file: string, text: string): void;
+  remove(file: string): void;
+  /** Throws an Error that says what went wrong. */
+  run(command: readonly string[]): void;
+}
+
+/** Files are read and written below `root`; commands run only if `root` is the machine's own. */
+export function machineAt(root: string): ResolverMachine {
+  const at = (file: string): string => path.join(root, file);
+  return {
+    read: (file) => {
+      try {
+        return readFileSync(at(file), "utf8");
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
+        throw error;
+      }
+    },
+    list: (folder) => {
+      try {
+        return readdirSync(at(folder));
+      } catch {
+        return [];
+      }
+    },
+    write: (file, text) => {
+      mkdirSync(path.dirname(at(file)), { recursive: true });
+      writeFileSync(at(file), text, { mode: 0o644 });
+    },
+    remove: (file) => rmSync(at(file)),
+    run: ([command, ...args]) => {
+      if (root !== "/") return;
+      const { error, status, stderr } = spawnSync(command, args, { encoding: "utf8" });
+      if (error) throw new Error((error as NodeJS.ErrnoException).code === "ENOENT" ? "command not found" : error.message);
+      if (status !== 0) throw new Error(stderr.trim() || `it ended with exit code ${status}`);
+    },
+  };
+}
+
+const DENIED = new Set(["EACCES", "EPERM"]);
+
+/** Changes one file. Where the system denies it, the error tells how to do it with sudo: `again` is that command line. */
+function change(what: string, file: string, again: string, action: () => void): void {
+  try {
+    action();
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code && DENIED.has(code)) throw new CliError(`cannot ${what} ${file}: permission denied; run with sudo: sudo ${again}`);
+    throw new CliError(`cannot ${what} ${file}: ${message}`);
+  }
+}
+
+function runAll(machine: ResolverMachine, commands: CommandLines, done: string): string[] {
+  return commands.map((command) => {
+    const text = command.join(" ");
+    try {
+      machine.run(command);
+    } catch (error) {
+      throw new CliError(`${done}, but \`${text}\` failed: ${(error as Error).message}`);
+    }
+    return `ran ${text}`;
+  });
+}
+
+/** Refuses to replace a file that mockube did not write. */
+export function refuseForeign(machine: ResolverMachine, { files }: Pick<ResolverSetup, "files">): void {
+  for (const { file, text } of files) {
+    const there = machine.read(file);
+    if (there === undefined || isOurs(there)) continue;
+    const lines = text.split("\n").slice(1).filter(Boolean);
+    throw new CliError(`${file} is there and is not mockube's: it stays as it is; move it away, or put into it yourself: ${lines.join("; ")}`);
+  }
+}
+
+/** Writes the files and runs the commands, if anything differs. Returns one line for each thing done. Errors: CliError. */
+export function install(machine: ResolverMachine, setup: ResolverSetup, again: string): string[] {
+  const { files, commands } = setup;
+  refuseForeign(machine, setup);
+  const missing = files.filter(({ file, text }) => machine.read(file) !== text);
+  if (missing.length === 0) return files.map(({ file }) => `${file} is as it should be`);
+  for (const { file, text } of missing) change("write", file, again, () => machine.write(file, text));
+  const written = missing.map(({ file }) => file).join(" and ");
+  return [...missing.map(({ file }) => `wrote ${file}`), ...runAll(machine, commands, `${written} is written`)];
+}
+
+/** The places that hold files of mockube's, with these files only. */
+export function oursAmong(machine: ResolverMachine, places: readonly ResolverRemoval[]): readonly ResolverRemoval[] {
+  const isThere = (file: string): boolean => isOurs(machine.read(file) ?? "");
+  return places.map((place) => ({ ...place, files: place.files.filter(isThere) })).filter(({ files }) => files.length > 0);
+}
+
+/** Removes mockube's files and runs the commands before and after it. Returns one line for each thing done. Errors: CliError. */
+export function remove(machine: ResolverMachine, { files, stop, removed }: Omit<ResolverRemoval, "resolver">, again: string): string[] {
+  const stopped = runAll(machine, stop, `nothing is removed (it may take sudo: sudo ${again})`);
+  for (const file of files) change("remove", file, again, () => machine.remove(file));
+  return [...stopped, ...files.map((file) => `removed ${file}`), ...runAll(machine, removed, `${files.join(" and ")} is removed`)];
+}

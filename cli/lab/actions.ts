@@ -1,0 +1,93 @@
+/** The actions of `mockube lab`, loaded when one runs, because other commands do not need them. */
+import type { Command } from "commander";
+import { connect, kubeconfigOf, type TargetFlags } from "../target.js";
+import { CliError } from "../../client/user-error.js";
+import { bold, print } from "../print.js";
+import { restartStep, checkStep, finishExam, goOn, goTo, isAtEnd, labAfter, nextHint, sessionWith, solutions, solveStep } from "../../labs/engine/course.js";
+import { isDone } from "../../labs/engine/done.js";
+import { ownLabs, wordsAt } from "../../labs/engine/format.js";
+import { phrasesFor } from "../../labs/engine/phrases.js";
+import { codeText, failureText, lastTaskText, readable, resultText, stepText, table } from "./text.js";
+import { type LabSession, stepAt, whyOf } from "../../labs/engine/steps.js";
+
+export { newLab } from "../../labs/engine/new.js";
+export { startLab } from "../../labs/engine/start.js";
+export { testLabs } from "../../labs/engine/play.js";
+
+export async function listLabs(language: string): Promise<void> {
+  const labs = await ownLabs();
+  print(...table(labs, language, isDone));
+  const next = labs.find((lab) => !isDone(lab));
+  if (next) print("", `next: mockube lab start ${next.name}`);
+}
+
+/** The lab in the cluster that the current kubeconfig names. */
+export async function sessionOf(flags: TargetFlags, command: Command): Promise<LabSession> {
+  const files = kubeconfigOf(command, flags);
+  return sessionWith(await connect(files), { ...process.env, KUBECONFIG: files.join(":") });
+}
+
+/** Prints what is missing, or why the solution works. Error: CliError if the step is not done. */
+async function mustBeDone(session: LabSession): Promise<void> {
+  const failures = await checkStep(session);
+  for (const failure of failures) print(...failureText(failure, wordsAt(session.lab, session.progress), await whyOf(session, failure)));
+  if (failures.length > 0) throw new CliError(phrasesFor(session.progress).notDone);
+  print(...whyText(session));
+}
+
+export async function check(session: LabSession): Promise<void> {
+  await mustBeDone(session);
+  print(...readable(`✓ ${phrasesFor(session.progress).goOn}`));
+}
+
+/** Why the solution of the present step works. */
+function whyText({ lab, progress }: LabSession): readonly string[] {
+  const { why } = wordsAt(lab, progress) ?? {};
+  return why ? readable(why) : [];
+}
+
+/** Prints the step, or what comes after the last. */
+async function show(session: LabSession): Promise<void> {
+  const { lab, progress } = session;
+  print(...stepText(lab, progress, stepAt(session) ? undefined : await labAfter(lab)));
+}
+
+export async function hint(session: LabSession): Promise<void> {
+  const { text, isLast } = await nextHint(session);
+  print(...readable(text), ...(isLast ? readable(phrasesFor(session.progress).lastHint) : []));
+}
+
+async function solve(session: LabSession): Promise<LabSession> {
+  const { solved, ran } = await solveStep(session);
+  print(...(ran ? [phrasesFor(session.progress).solvedBy, ...codeText(ran)] : []), ...whyText(solved));
+  return solved;
+}
+
+export async function next(session: LabSession, { anyway }: { readonly anyway?: boolean }): Promise<void> {
+  const { lab, progress } = session;
+  if (lab.exam && isAtEnd(session)) return print(...lastTaskText(lab, progress));
+  if (lab.exam || !stepAt(session)) return show(await goOn(session));
+  const done = anyway ? await solve(session) : session;
+  if (!anyway) await mustBeDone(session);
+  print(`✓ ${phrasesFor(progress).done}`);
+  return show(await goOn(done));
+}
+
+export async function step(session: LabSession, { number }: { readonly number: number }): Promise<void> {
+  await show(await goTo(session, number));
+}
+
+export async function solution(session: LabSession): Promise<void> {
+  for (const { title, commands } of solutions(session)) print(...(session.lab.exam ? ["", bold(title)] : []), ...codeText(commands));
+}
+
+export async function finish(session: LabSession): Promise<void> {
+  print(...resultText(session.lab, session.progress, await finishExam(session)));
+}
+
+export async function reset(session: LabSession): Promise<void> {
+  const begun = await restartStep(session);
+  // an exam's task with a namespace of its own leaves other containers alone
+  print(...(stepAt(begun)?.namespace ? [] : readable(phrasesFor(begun.progress).isReset)));
+  await show(begun);
+}

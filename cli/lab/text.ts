@@ -1,0 +1,102 @@
+/** Labs as lines for a terminal. */
+import { bold, cyan, dim, green, linesOf, red } from "../print.js";
+import type { CheckFailure } from "../../labs/engine/check.js";
+import { minutesLeft, type ExamResult } from "../../labs/engine/exam.js";
+import { inLanguage, type Lab, placeOf, wordsAt } from "../../labs/engine/format.js";
+import { type LabPhrases, phrasesFor } from "../../labs/engine/phrases.js";
+import type { Progress } from "../../labs/engine/progress.js";
+import type { StepWords } from "../../labs/engine/words.js";
+import { wrap } from "./wrap.js";
+
+/** Long lines are hard to read; a file gets them whole. */
+const columns = (): number => (process.stdout.isTTY ? Math.min(process.stdout.columns, 100) : Number.POSITIVE_INFINITY);
+
+/** Formats Markdown for a terminal: headings stand out, and commands can be copied. */
+export function readable(markdown: string): readonly string[] {
+  const lines = linesOf(markdown.replaceAll("\t", "    "));
+  let indent: string | undefined;
+  return lines.flatMap((line, i) => {
+    if (line.startsWith("```")) {
+      const code = lines.slice(i + 1, lines.indexOf("```", i + 1));
+      // a here-document or YAML would mean something else further to the right
+      const isExact = code.some((one) => one.startsWith(" ") || one.includes("<<"));
+      indent = indent === undefined ? (isExact ? "" : "    ") : undefined;
+      return [];
+    }
+    if (indent !== undefined) return [indent + cyan(line)];
+    return wrap(line, columns()).map((one) => one.replace(/^#+ +(.*)$/, (_, title) => bold(title)).replace(/`([^`]+)`/g, (_, code) => cyan(code)));
+  });
+}
+
+const COMMANDS = "mockube lab check | hint | solution | next | reset";
+const IN_EXAM = "mockube lab next | step NUMBER | reset | finish";
+const AFTER_EXAM = "mockube lab next | step NUMBER | check | hint | solution | reset | finish";
+
+/** Commands, as `readable` prints them. */
+export const codeText = (commands: string): readonly string[] => readable(`\`\`\`\n${commands}\n\`\`\``);
+
+/** The present step. `after`: the lab that follows, for a learner who has done the last step. */
+export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly string[] {
+  const words = wordsAt(lab, progress);
+  const phrases = phrasesFor(progress);
+  if (!words) {
+    const { title } = inLanguage(lab, progress.language);
+    const next = after ? readable(phrases.nextLab(after.name, inLanguage(after, progress.language).title)) : [];
+    return ["", `${green("✓")} ${phrases.allDone}: ${bold(title)}`, "", ...next, ...readable(phrases.again(placeOf(lab)))];
+  }
+  const isOver = progress.finished > 0;
+  const time = lab.exam ? `, ${isOver ? phrases.isOver : `${minutesLeft(lab, progress)} min`}` : "";
+  const commands = lab.exam ? (isOver ? AFTER_EXAM : IN_EXAM) : COMMANDS;
+  return ["", `${dim(`${progress.step + 1}/${lab.steps.length}${time}`)} ${bold(words.title)}`, "", ...readable(words.text), "", dim(commands)];
+}
+
+/** What a learner can do after the last task of an exam. */
+export function lastTaskText(lab: Lab, progress: Progress): readonly string[] {
+  const phrases = phrasesFor(progress);
+  const left = lab.steps.flatMap((_, i) => (progress.prepared.includes(i) ? [] : [i + 1]));
+  return readable([phrases.lastTask, ...(left.length > 0 ? [phrases.neverBegun(left.join(", "))] : [])].join("\n"));
+}
+
+/** What a step still lacks, and what the cluster says about it. */
+export function failureText({ check, found }: CheckFailure, words: StepWords | undefined, why: string | undefined): readonly string[] {
+  const [first = "", ...more] = readable(words?.missing.get(check.name) ?? check.name);
+  const details = [found, why].flatMap((detail) => (detail ? linesOf(detail) : []));
+  return [`${red("✗")} ${first}`, ...more, ...details.map((line) => `    ${dim(line)}`)];
+}
+
+/** The labs that teach what was missing, each once. */
+function lessonsOf(steps: ExamResult["steps"], { practise }: LabPhrases): readonly string[] {
+  const lessons = new Set(steps.flatMap(({ lesson }) => lesson ?? []));
+  return lessons.size === 0 ? [] : ["", practise, ...[...lessons].map((name) => `    ${cyan(`mockube lab start ${name}`)}`)];
+}
+
+/** The result of an exam that has ended: the points of each task, and whether they are enough to pass. */
+export function resultText(lab: Lab, progress: Pick<Progress, "language">, result: ExamResult): readonly string[] {
+  const { steps, passed, points, all, took, minutes, pass } = result;
+  const phrases = phrasesFor(progress);
+  return [
+    ...steps.flatMap(({ title, points: reached, of, missing, isNotBegun }) => [
+      `${reached === of ? green("✓") : red("✗")} ${reached}/${of}  ${title}`,
+      ...(isNotBegun ? [phrases.notBegun] : missing).flatMap((one) => readable(one).map((line) => `       ${dim(line)}`)),
+    ]),
+    ...lessonsOf(steps, phrases),
+    "",
+    `${passed ? green(phrases.passed) : red(phrases.notPassed)}: ${phrases.points(points, all, took, minutes, pass)}`,
+    "",
+    ...readable(`${phrases.over}\n${phrases.examAgain(placeOf(lab))}`),
+  ];
+}
+
+/** The labs as a table; a tick is before the titles of finished ones. */
+export function table(labs: readonly Lab[], language: string, isDone: (lab: Lab) => boolean): readonly string[] {
+  const width = Math.max(...labs.map(({ name }) => name.length));
+  return labs.map((lab) =>
+    [
+      lab.name.padEnd(width),
+      lab.level.padEnd(12),
+      `${String(lab.minutes).padStart(3)} min`,
+      isDone(lab) ? green("✓") : " ",
+      inLanguage(lab, language).title,
+    ].join("  "),
+  );
+}

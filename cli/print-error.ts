@@ -1,0 +1,27 @@
+/** Error messages of commands, on standard error. */
+import { fileURLToPath } from "node:url";
+import { LinesError } from "../api/kinds/text.js";
+import { explain } from "../client/user-error.js";
+import { linesOf, tell, warn } from "./print.js";
+
+/** Says why a command has failed. */
+export function complain(error: unknown): void {
+  const [first = "", ...more] = error instanceof LinesError ? error.lines : [explain(error)];
+  warn(first);
+  tell(...more);
+}
+
+/** Prints an error of the command line parser. A suggestion gets a line of its own. */
+export function complainOfUsage(text: string): void {
+  const [, message = "", hint] = /^(.*?)(?:\n(\(Did you mean [^\n]*\?\)))?\n?$/s.exec(text) ?? [];
+  tell(message, ...(hint ? [hint] : []));
+}
+
+/** Prints an unexpected error and where it happened. */
+export function complainOfBug(error: unknown): void {
+  const { stack = "" } = error instanceof Error ? error : {};
+  warn(String(error));
+  // stack traces name the bundle by a fixed relative path (entry/load.ts)
+  const located = stack.replace(/(?<=[ (])node_modules\/mockube\/dist\/bundle\/mockube\.cjs/g, () => fileURLToPath(import.meta.url));
+  tell(...linesOf(located).filter((line) => /^ +at /.test(line)));
+}

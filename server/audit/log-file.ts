@@ -1,0 +1,113 @@
+import { mkdir, open, readdir, rename, rm } from "node:fs/promises";
+import path from "node:path";
+import { quietJson } from "../../api/kinds/text.js";
+
+export interface LogFileOptions {
+  /** `-` is standard output. */
+  readonly path: string;
+  /** batch: requests do not wait for the disk. blocking: a line is in the file before its request is answered. */
+  readonly mode: "batch" | "blocking";
+  /** The size in megabytes at which a new file begins; 0: never. */
+  readonly maxSize: number;
+  /** How many old files are kept, and for how many days; 0: no limit. */
+  readonly maxBackup: number;
+  readonly maxAge: number;
+  /** Called when lines were lost. */
+  onError(error: Error): void;
+}
+
+interface LogFile {
+  write(line: string): void;
+  /** Resolves when all lines are written. */
+  close(): Promise<void>;
+}
+
+/** The most that may wait for a slow disk. Lines beyond it are lost, as in kube-apiserver. */
+const MAX_WAITING_BYTES = 64 * 1024 * 1024;
+const MEGABYTE = 1024 * 1024;
+const DAY_MS = 86_400_000;
+
+/**
+ * Opens a file to which lines are appended. Old files are named and kept like kube-apiserver's: `audit-2026-07-01T08-00-00.000.log` (lumberjack). Errors: the
+ * operating system's, when the file cannot be written.
+ */
+export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
+  const { path: file, mode, maxSize, onError } = options;
+  const isFile = file !== "-";
+  let size = 0;
+  if (isFile) {
+    await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
+    const handle = await open(file, "a", 0o600);
+    size = (await handle.stat()).size;
+    await handle.close();
+  }
+  // pino's own writer, sonic-boom, writes once at a time and joins the lines that arrive in between
+  const { destination } = (await import("pino")).default;
+  const stream = destination({ dest: isFile ? file : 1, sync: mode === "blocking", maxLength: MAX_WAITING_BYTES, mode: 0o600 });
+  // otherwise a first long line would put the file aside before it is open, and land in the next one
+  const opened = new Promise<void>((resolve) => stream.once("ready", resolve).once("error", () => resolve()));
+  let failed = false;
+  const fail = (error: Error): void => {
+    if (!failed) onError(error);
+    failed = true;
+  };
+  stream.on("error", (error) => {
+    // the other writers to standard output handle the error when its reader has closed it
+    if (!isFile && process.stdout.listenerCount("error") > 0) process.stdout.emit("error", error);
+    else fail(error);
+  });
+  stream.on("drop", () => fail(new Error("the disk is too slow for the audit log: events were lost")));
+  stream.on("drain", () => {
+    failed = false;
+  });
+
+  await opened;
+
+  let rotation: Promise<void> | undefined;
+  const rotate = async (): Promise<void> => {
+    await rename(file, backupName(file, new Date()));
+    stream.reopen();
+    size = 0;
+    await removeOld(options, Date.now());
+  };
+  return {
+    write(line) {
+      const quiet = quietJson(line);
+      stream.write(quiet);
+      size += quiet.length;
+      if (isFile && maxSize > 0 && size >= maxSize * MEGABYTE)
+        rotation ??= rotate()
+          .catch(fail)
+          .finally(() => {
+            rotation = undefined;
+          });
+    },
+    async close() {
+      await rotation;
+      await new Promise<void>((resolve) => {
+        stream.once("close", () => resolve()).once("error", () => resolve());
+        stream.end();
+      });
+    },
+  };
+}
+
+function backupName(file: string, at: Date): string {
+  const { dir, name, ext } = path.parse(file);
+  return path.join(dir, `${name}-${at.toISOString().slice(0, -1).replaceAll(":", "-")}${ext}`);
+}
+
+async function removeOld({ path: file, maxBackup, maxAge }: LogFileOptions, now: number): Promise<void> {
+  const { dir, name, ext } = path.parse(file);
+  const old = (await readdir(dir || "."))
+    .filter((other) => other.startsWith(`${name}-`) && other.endsWith(ext))
+    .map((other) => ({ other, at: timeOf(other.slice(name.length + 1, other.length - ext.length)) }))
+    .filter(({ at }) => !Number.isNaN(at))
+    .sort((a, b) => b.at - a.at);
+  const spare = old.filter(({ at }, i) => (maxBackup > 0 && i >= maxBackup) || (maxAge > 0 && now - at > maxAge * DAY_MS));
+  for (const { other } of spare) await rm(path.join(dir, other), { force: true });
+}
+
+/** Reads the time in a file name: `2026-07-01T08-00-00.000`. */
+const timeOf = (text: string): number =>
+  /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}$/.test(text) ? Date.parse(`${text.slice(0, 10)}T${text.slice(11).replaceAll("-", ":")}Z`) : Number.NaN;

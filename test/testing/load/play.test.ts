@@ -1,0 +1,178 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { type ClusterApi, connect } from "../../../cli/target.js";
+import { mustAgree } from "../../../cli/load/confirm.js";
+import { describeLoad } from "../../../testing/load/description.js";
+import { removeOwned } from "../../../testing/load/owned.js";
+import { play } from "../../../testing/load/player.js";
+import { watchPods } from "../../../testing/load/pod-watch.js";
+import { formatSummary, LoadReport, type LoadSummary } from "../../../testing/load/report.js";
+import { describedSource, type LoadSource, type LoadTarget, recordedSource } from "../../../testing/load/source.js";
+import { type AuditEvent, type Cluster, startCluster } from "../../../cluster/index.js";
+import { type RestTransport, createTransport } from "../../../client/remote/transport.js";
+
+const { signal } = new AbortController();
+const pod = { containers: [{ name: "nginx", image: "nginx" }] };
+const web = {
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name: "web" },
+  spec: { selector: { matchLabels: { app: "web" } }, template: { metadata: { labels: { app: "web" } }, spec: pod } },
+};
+const DESCRIPTION = {
+  name: "shop",
+  namespaces: 2,
+  rate: 500,
+  objects: [
+    { count: 4, scale: "100%", update: "50%", delete: "25%", template: web },
+    { count: 2, template: { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", metadata: { name: "reader" }, rules: [] } },
+  ],
+};
+
+describe("mockube load on a cluster", () => {
+  let cluster: Cluster;
+  let api: ClusterApi;
+  let server: RestTransport;
+  let target: LoadTarget;
+  let folder = "";
+  const events: AuditEvent[] = [];
+  beforeAll(async () => {
+    folder = await mkdtemp(path.join(os.tmpdir(), "load-"));
+    const kubeconfig = path.join(folder, "kubeconfig");
+    const policy = { omitStages: ["RequestReceived"], rules: [{ level: "RequestResponse" }] };
+    cluster = await startCluster({
+      kubeconfig,
+      environment: "none",
+      nodes: 1,
+      dnsPort: false,
+      pace: "instant",
+      audit: { policy, onEvent: (event) => events.push(event) },
+    });
+    api = await connect(kubeconfig, true);
+    server = createTransport(api.access);
+    target = { api, isCleaned: true, signal };
+  });
+  afterAll(async () => {
+    server.close();
+    await cluster.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  const run = async (source: LoadSource): Promise<LoadSummary> => {
+    const report = new LoadReport();
+    const pods = await watchPods(api, server, source.namespaces);
+    await play(source.requests, { ...source, server, report, signal });
+    await pods?.settled(signal);
+    pods?.close();
+    return report.summary(1, pods?.times);
+  };
+  const countsOf = ({ requests }: LoadSummary): string[] =>
+    requests.map(({ verb, resource, count, errors }) => `${count} ${verb} ${resource}, ${errors}`).sort();
+  const namesOf = async (resource: string, namespace?: string): Promise<(string | undefined)[]> =>
+    (await cluster.list(resource, { namespace })).map(({ metadata }) => metadata.name).sort();
+
+  it("does what the description says, and counts requests and pods", async () => {
+    const source = await describedSource(await describeLoad(DESCRIPTION, { folder, name: "" }), target);
+    const summary = await run(source);
+    expect(summary.errors).toEqual([]);
+    expect(countsOf(summary)).toEqual([
+      "1 delete deployments, 0",
+      "2 create clusterroles, 0",
+      "2 update deployments, 0",
+      "4 create deployments, 0",
+      "4 scale deployments, 0",
+    ]);
+    expect(summary.pods?.waiting).toBe(0);
+    expect(summary.pods?.running.count).toBeGreaterThanOrEqual(3);
+    expect([...(await namesOf("deployments", "shop-1")), ...(await namesOf("deployments", "shop-2"))]).toHaveLength(3);
+  });
+
+  it("does not begin on what an earlier run has left, unless it may delete that", async () => {
+    const description = await describeLoad(DESCRIPTION, { folder, name: "" });
+    await expect(describedSource(description, { ...target, isCleaned: false })).rejects.toThrow(/an earlier run of shop has left namespaces\/shop-1: --clean/);
+    const source = await describedSource(description, target);
+    expect(await namesOf("deployments", "shop-1")).toEqual([]);
+    expect(await removeOwned(api, await source.owned(), signal)).toBe(2);
+  });
+
+  it("leaves a namespace of others alone, and takes its own back", async () => {
+    await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop-2" } });
+    const description = await describeLoad(DESCRIPTION, { folder, name: "" });
+    await expect(describedSource(description, target)).rejects.toThrow("there is a namespace shop-2 that mockube load has not made");
+    const names = await namesOf("namespaces");
+    expect(names).toContain("shop-2");
+    expect(names).not.toContain("shop-1");
+    expect(await namesOf("clusterroles")).not.toContain("reader-1");
+  });
+
+  it("neither changes nor deletes an object of others that has the name of one of its own", async () => {
+    const role = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "ClusterRole", metadata: { name: "writer-1" }, rules: [] };
+    const { metadata } = (await cluster.apply(role))[0];
+    const template = { ...role, metadata: { name: "writer" } };
+    const objects = [{ count: 2, update: "100%", delete: "100%", template }];
+    const source = await describedSource(await describeLoad({ rate: 500, objects }, { folder, name: "roles" }), target);
+    const summary = await run(source);
+    expect(countsOf(summary)).toEqual(["1 delete clusterroles, 0", "1 update clusterroles, 0", "2 create clusterroles, 1"]);
+    expect(await removeOwned(api, await source.owned(), signal)).toBe(0);
+    expect((await cluster.get("clusterrole/writer-1")).metadata.resourceVersion).toBe(metadata.resourceVersion);
+  });
+
+  it("plays an audit log, also into another namespace that is gone, and deletes only what it has made", async () => {
+    events.length = 0;
+    const config = { apiVersion: "v1", kind: "ConfigMap", data: { a: "b" } };
+    const agent = { "content-type": "application/json" };
+    const ask = async (method: string, route: string, body?: object, type = agent["content-type"]): Promise<void> => {
+      const answer = await server.request(method, route, { headers: { "content-type": type }, body: JSON.stringify(body) });
+      for await (const _ of answer);
+      expect(answer.statusCode).toBeLessThan(300);
+    };
+    await ask("POST", "/api/v1/namespaces", { apiVersion: "v1", kind: "Namespace", metadata: { name: "blog" } });
+    events.length = 0;
+    const maps = "/api/v1/namespaces/blog/configmaps";
+    await ask("POST", maps, { ...config, metadata: { generateName: "made-" } });
+    await ask("POST", maps, { ...config, metadata: { name: "gone" } });
+    await ask("PATCH", `${maps}/applied?fieldManager=me`, { ...config, metadata: { name: "applied" } }, "application/apply-patch+yaml");
+    await ask("PATCH", `${maps}/applied`, { data: { a: "c" } }, "application/merge-patch+json");
+    await ask("DELETE", `${maps}/gone`, { apiVersion: "v1", kind: "DeleteOptions" });
+    const before = await namesOf("configmaps", "blog");
+    const log = path.join(folder, "audit.log");
+    await writeFile(log, events.map((event) => `${JSON.stringify(event)}\n`).join(""));
+    await removeOwned(api, [{ path: "/api/v1/namespaces/blog", uid: (await cluster.get("namespace/blog")).metadata.uid ?? "" }], signal);
+
+    const source = recordedSource(log, 10, target);
+    const summary = await run(source);
+    expect([summary.errors, source.notes()]).toEqual([[], []]);
+    expect(countsOf(summary)).toEqual(["1 delete configmaps, 0", "2 create configmaps, 0", "2 patch configmaps, 0"]);
+    expect(await namesOf("configmaps", "blog")).toEqual(before);
+    await removeOwned(api, await source.owned(), signal);
+    const left = await namesOf("namespaces");
+    expect(left).toContain("shop-2");
+    expect(left).not.toContain("blog");
+  });
+
+  it("passes on the server's warning about a misspelt field, once", async () => {
+    const template = { apiVersion: "v1", kind: "ConfigMap", date: { a: "b" } };
+    const source = await describedSource(await describeLoad({ name: "typo", rate: 500, objects: [{ count: 3, template }] }, { folder, name: "" }), target);
+    const warnings: string[] = [];
+    await play(source.requests, { server, signal, report: new LoadReport((warning) => warnings.push(warning)) });
+    expect(warnings).toEqual(['create configmaps: unknown field "date"']);
+  });
+
+  it("shows its result as tables", async () => {
+    const report = new LoadReport();
+    report.answered({ verb: "create", resource: "pods" }, 2);
+    report.answered({ verb: "create", resource: "pods" }, 1200, ["403 Forbidden", "no more pods"]);
+    report.answered({ verb: "create", resource: "pods" }, 3, ["403 Forbidden", "none at all"]);
+    expect(formatSummary(report.summary(2)).slice(3)).toEqual(["create   pods       3       3.0 ms   1.2 s   2", "", "2 × 403 Forbidden: no more pods"]);
+  });
+});
+
+describe("a cluster that is not mockube's", () => {
+  const answering = (code: number) => ({ access: { url: "https://prod:6443" }, ask: async () => ({ code, body: {} }) }) as unknown as ClusterApi;
+  it("is only written to with --yes, where there is no terminal to ask on", async () => {
+    await expect(mustAgree(answering(404), false, false)).rejects.toThrow("https://prod:6443 is not a cluster of mockube's: add --yes to write to it");
+    await expect(Promise.all([mustAgree(answering(404), true, false), mustAgree(answering(200), false, false)])).resolves.toHaveLength(2);
+  });
+});

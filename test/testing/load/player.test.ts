@@ -1,0 +1,105 @@
+import { Readable } from "node:stream";
+import { describe, expect, it } from "vitest";
+import { Latencies } from "../../../testing/load/latencies.js";
+import { play } from "../../../testing/load/player.js";
+import { PodTimes } from "../../../testing/load/pod-times.js";
+import { LoadReport } from "../../../testing/load/report.js";
+import type { LoadRequest } from "../../../testing/load/request.js";
+import type { RestTransport } from "../../../client/remote/transport.js";
+
+const request = (object: string, more: Partial<LoadRequest> = {}): LoadRequest => ({
+  at: 0,
+  verb: "create",
+  resource: "pods",
+  method: "POST",
+  path: object,
+  object,
+  creates: true,
+  ...more,
+});
+
+/** A server that answers when the test says so. */
+function slowServer() {
+  const open: { path: string; answer: (code: number, text?: string) => void }[] = [];
+  const ask = (_: string, path: string) =>
+    new Promise((resolve) =>
+      open.push({ path, answer: (statusCode, text = "{}") => resolve(Object.assign(Readable.from([Buffer.from(text)]), { statusCode, headers: {} })) }),
+    );
+  return { server: { ask } as unknown as RestTransport, open };
+}
+const turns = async (): Promise<void> => {
+  for (let i = 0; i < 20; i++) await new Promise(setImmediate);
+};
+
+describe("sending requests", () => {
+  it("waits for the answer about an object before the next request about it, or in its namespace", async () => {
+    const { server, open } = slowServer();
+    const report = new LoadReport();
+    const all = [request("/a"), request("/a", { path: "/a/scale" }), request("/api/v1/namespaces/shop"), request("/b", { namespace: "shop" }), request("/c")];
+    const done = play(all, { server, report, signal: new AbortController().signal });
+    await turns();
+    expect(open.map(({ path }) => path)).toEqual(["/a", "/api/v1/namespaces/shop", "/c"]);
+    for (const one of open.splice(0)) one.answer(201);
+    await turns();
+    expect(open.map(({ path }) => path)).toEqual(["/a/scale", "/b"]);
+    open[0].answer(404, '{"reason":"NotFound","message":"gone"}');
+    open[1].answer(201);
+    await done;
+    expect([report.requests, report.summary(1).errors]).toEqual([5, [{ reason: "404 NotFound", count: 1, message: "gone" }]]);
+  });
+  it("has at most 50 requests without an answer, and ends at the signal", async () => {
+    const { server, open } = slowServer();
+    const stop = new AbortController();
+    const report = new LoadReport();
+    const done = play(
+      Array.from({ length: 80 }, (_, i) => request(`/${i}`)),
+      { server, report, signal: stop.signal },
+    );
+    await turns();
+    expect(open).toHaveLength(50);
+    open[0].answer(201);
+    await turns();
+    expect(open).toHaveLength(51);
+    stop.abort();
+    for (const one of open) one.answer(201);
+    await done;
+    expect(report.requests).toBe(51);
+  });
+  it("notices the signal while it only skips requests", async () => {
+    const stop = new AbortController();
+    let skipped = 0;
+    function* requests() {
+      yield request("/a", { follows: false });
+      setImmediate(() => stop.abort());
+      for (; skipped < 100_000; skipped++) yield request("/a", { creates: false, follows: true });
+    }
+    const server = { ask: () => Promise.reject(new Error("refused")) } as unknown as RestTransport;
+    await play(requests(), { server, report: new LoadReport(), signal: stop.signal });
+    expect(skipped).toBeLessThan(100_000);
+  });
+});
+
+describe("what a run measures", () => {
+  it("is exact to a few percent, however many there are", () => {
+    const latencies = new Latencies();
+    expect(latencies.quantile(0.5)).toBeUndefined();
+    for (let ms = 1; ms <= 1000; ms++) latencies.add(ms);
+    expect(Math.abs((latencies.quantile(0.5) ?? 0) / 500 - 1)).toBeLessThan(0.02);
+    expect(Math.abs((latencies.quantile(0.99) ?? 0) / 990 - 1)).toBeLessThan(0.02);
+  });
+  it("follows each pod until it runs or is gone", () => {
+    const times = new PodTimes();
+    const pod = (uid: string, nodeName?: string, phase = "Pending") => ({ metadata: { uid }, spec: { nodeName }, status: { phase } });
+    times.note("ADDED", pod("a"), 0);
+    times.note("ADDED", pod("b"), 0);
+    times.note("ADDED", pod("c"), 0);
+    times.note("MODIFIED", pod("a", "n"), 10);
+    times.note("MODIFIED", pod("a", "n"), 20);
+    times.note("MODIFIED", pod("a", "n", "Running"), 1000);
+    times.note("MODIFIED", pod("a", "n", "Running"), 2000);
+    times.note("DELETED", pod("b"), 50);
+    times.note("MODIFIED", pod("earlier", "n", "Running"), 60);
+    expect([times.scheduled.count, times.running.count, times.waiting]).toEqual([1, 1, 1]);
+    expect(Math.round(times.running.quantile(0.5) ?? 0)).toBeCloseTo(1000, -2);
+  });
+});

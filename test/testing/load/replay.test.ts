@@ -1,0 +1,68 @@
+import { describe, expect, it } from "vitest";
+import { isPlayable, replayed } from "../../../testing/load/replay.js";
+import type { AuditEvent } from "../../../cluster/index.js";
+
+const PATH = "/apis/apps/v1/namespaces/shop/deployments";
+const event = (more: Partial<AuditEvent>): AuditEvent => ({
+  level: "Request",
+  auditID: "1",
+  stage: "ResponseComplete",
+  requestURI: `${PATH}/web`,
+  verb: "patch",
+  user: { username: "kubernetes-admin" },
+  objectRef: { resource: "deployments", namespace: "shop", name: "web", apiGroup: "apps" },
+  responseStatus: { code: 200 },
+  requestObject: { spec: {} },
+  ...more,
+});
+
+describe("an audit log", () => {
+  it("is played as far as clients have changed something", () => {
+    const deployments = { resource: "deployments", namespace: "shop", name: "web" };
+    const played = [
+      event({}),
+      event({ user: { username: "system:serviceaccount:shop:operator" } }),
+      event({ objectRef: { ...deployments, subresource: "scale" } }),
+    ];
+    const others = [
+      event({ verb: "get" }),
+      event({ stage: "RequestReceived" }),
+      event({ responseStatus: { code: 409 } }),
+      event({ requestURI: `${PATH}/web?dryRun=All` }),
+      event({ user: { username: "system:serviceaccount:kube-system:replicaset-controller" } }),
+      event({ user: { username: "system:kube-scheduler" } }),
+      event({ objectRef: { resource: "pods", subresource: "exec" } }),
+      event({ objectRef: { resource: "subjectaccessreviews" } }),
+      event({ objectRef: undefined, requestURI: "/mockube/forks", verb: "create" }),
+    ];
+    expect(played.map(isPlayable)).not.toContain(false);
+    expect(others.map(isPlayable)).not.toContain(true);
+  });
+
+  it.each<[type: string, more: Partial<AuditEvent>]>([
+    ["application/json-patch+json", { requestObject: [{ op: "remove", path: "/spec" }] }],
+    ["application/strategic-merge-patch+json", {}],
+    ["application/merge-patch+json", { objectRef: { resource: "certificates", name: "web", apiGroup: "cert-manager.io" } }],
+    ["application/apply-patch+yaml", { requestObject: { apiVersion: "apps/v1", kind: "Deployment" }, requestURI: `${PATH}/web?fieldManager=kubectl` }],
+  ])("a patch is %s by its form", (type, more) => {
+    expect(replayed(event(more), 0)).toMatchObject({ type, method: "PATCH", object: `${PATH}/web` });
+  });
+
+  it("brings nothing that fits only the recorded cluster", () => {
+    const bodyOf = (more: Partial<AuditEvent>): unknown => JSON.parse(replayed(event(more), 0)?.body ?? "null");
+    expect(bodyOf({ verb: "update", requestObject: { metadata: { name: "web", uid: "1", resourceVersion: "2" } } })).toEqual({ metadata: { name: "web" } });
+    expect(bodyOf({ verb: "delete", requestObject: { apiVersion: "meta.k8s.io/__internal", kind: "DeleteOptions", preconditions: { uid: "1" } } })).toEqual({
+      apiVersion: "v1",
+      kind: "DeleteOptions",
+    });
+    const made = { objectRef: { resource: "deployments", namespace: "shop" }, responseObject: { metadata: { name: "web-x2" } }, requestURI: PATH };
+    expect(bodyOf({ ...made, verb: "create", requestObject: { metadata: { generateName: "web-" } } })).toEqual({
+      metadata: { generateName: "web-", name: "web-x2" },
+    });
+  });
+
+  it("cannot be played without the objects of requests, except for deletions", () => {
+    expect(replayed(event({ requestObject: undefined }), 0)).toBeUndefined();
+    expect(replayed(event({ verb: "delete", requestObject: undefined }), 0)).toMatchObject({ method: "DELETE", type: undefined, body: undefined });
+  });
+});

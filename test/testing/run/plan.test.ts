@@ -1,0 +1,86 @@
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { afterAll, describe, expect, it } from "vitest";
+import { createNames } from "../../../testing/run/dns.js";
+import { argumentsOf, variablesOf, withRoot } from "../../../testing/run/plan.js";
+import { linkVolumes, writeVolume } from "../../../testing/run/volumes.js";
+import { scratch } from "../../storage/helpers.js";
+
+const folder = scratch();
+afterAll(() => folder.remove());
+
+describe("the command line of the process", () => {
+  it.each([
+    [["/manager", "--a"], ["--b"], ["--a", "--b"]],
+    [[], ["--b"], ["--b"]],
+    [[], ["/usr/local/bin/server", "--b"], ["--b"]],
+    [["/manager"], ["/etc/config"], ["/etc/config"]],
+  ])("of command %j and args %j ends with %j", (command, args, wanted) => expect(argumentsOf({ command, args })).toEqual(wanted));
+
+  it.each([
+    ["--dir=/certs", "--dir=/place/certs"],
+    ["/certs/a,/certs/b,/other", "/place/certs/a,/place/certs/b,/other"],
+    ["/certs-old", "/certs-old"],
+    ["https://example.com/certs", "https://example.com/certs"],
+  ])("has %s as %s where volumes are not mounted", (text, wanted) => expect(withRoot(text, "/place", ["/certs"])).toBe(wanted));
+});
+
+describe("the variables of the process", () => {
+  const env = { PATH: "/of/image", A: "pod", KUBERNETES_SERVICE_HOST: "10.96.0.1" };
+  const container = { pod: "p", hostname: "p", address: "", command: [], args: [], mounts: [], ports: [], env };
+  const own = { PATH: "/mine", A: "shell", B: "shell", KUBECONFIG: "/real/cluster", HTTPS_PROXY: "http://proxy" };
+
+  it("are the container's on top of the user's, and never lead to another cluster", () => {
+    expect(variablesOf(own, container, { root: "/r", unmounted: ["/tmp/certs"], kubeconfig: "/k", server: new URL("https://[::1]:6443") })).toMatchObject({
+      ...{ PATH: "/mine", A: "pod", B: "shell", KUBECONFIG: "/k", TMPDIR: "/r/tmp" },
+      ...{ KUBERNETES_SERVICE_HOST: "::1", KUBERNETES_SERVICE_PORT: "6443" },
+    });
+  });
+
+  it("keep the cluster's names away from a proxy in the pod's network", () => {
+    expect(variablesOf(own, container, { root: "/r", unmounted: [], kubeconfig: "/k" }).NO_PROXY).toBe(".svc,.cluster.local,.internal,10.96.0.1");
+  });
+});
+
+describe("a volume on this machine", () => {
+  const file = (path: string, text: string) => ({ path, mode: 0o644, content: Buffer.from(text).toString("base64") });
+
+  it("changes as a whole, and no name leads out of it", () => {
+    const volume = folder.path("volume");
+    writeVolume(volume, [file("a", "1"), file("sub/b", "2")]);
+    writeVolume(volume, [file("a", "3"), file("../../c", "4")]);
+    expect(readdirSync(volume).map((name) => name.replace(/^\.\.20.*/, "..TIME"))).toEqual(["..TIME", "..data", "a", "c"]);
+    expect(readFileSync(`${volume}/a`, "utf8")).toBe("3");
+  });
+});
+
+describe("volumes that are not mounted", () => {
+  it("show one within another, and leave the outer one as it is", () => {
+    const [outer, inner, root] = ["outer", "inner", "root"].map((name) => folder.path(name));
+    for (const made of [`${outer}/server/certs`, inner]) mkdirSync(made, { recursive: true });
+    writeFileSync(`${outer}/server/own`, "outer");
+    writeFileSync(`${inner}/tls.crt`, "inner");
+    linkVolumes(root, [
+      { path: "/tmp", source: outer },
+      { path: "/tmp/server/certs", source: inner },
+    ]);
+    expect(["own", "certs/tls.crt"].map((name) => readFileSync(`${root}/tmp/server/${name}`, "utf8"))).toEqual(["outer", "inner"]);
+    expect(readdirSync(`${outer}/server/certs`)).toEqual([]);
+  });
+});
+
+describe("names in the pod's network", () => {
+  /** A question for an address, and the same bytes as an answer with this response code. */
+  const message = (name: string, code?: number): Buffer =>
+    Buffer.concat([
+      Buffer.from([0, 1, code === undefined ? 1 : 0x81, code ?? 0, 0, 1, 0, 0, 0, 0, 0, 0]),
+      ...name.split(".").map((label) => Buffer.from(String.fromCharCode(label.length) + label)),
+      Buffer.from([0, 0, 1, 0, 1]),
+    ]);
+  const answer = (name: string, code: number) => createNames(async () => message(name, code), ["cluster.local"]).answer(message(name));
+
+  it("are the cluster's first; those of this machine lead to the gateway", async () => {
+    expect(await answer("host.mockube.internal", 0)).toEqual(message("host.mockube.internal", 0));
+    expect(await answer("localhost.cluster.local", 3)).toEqual(message("localhost.cluster.local", 3));
+    for (const name of ["host.mockube.internal", "localhost"]) expect((await answer(name, 3))?.subarray(-4).join(".")).toBe("169.254.1.1");
+  });
+});

@@ -1,0 +1,68 @@
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { RestTransport } from "../../client/remote/transport.js";
+import type { ClusterApi } from "../../cli/target.js";
+import { PodTimes } from "./pod-times.js";
+
+export interface PodWatch {
+  readonly times: PodTimes;
+  /** Resolves when the pods run, or do not get any further, or at the signal. */
+  settled(signal: AbortSignal): Promise<void>;
+  close(): void;
+}
+
+const PODS = "/api/v1/pods";
+/** Controllers may take this long to make the next pod. */
+const QUIET_MS = 1000;
+/** A node may pull an image for this long. */
+const STUCK_MS = 30_000;
+const RETRY_MS = 1000;
+
+/** Watches the new pods in these namespaces. Undefined if the user may not list the pods of the cluster. */
+export async function watchPods(api: ClusterApi, server: RestTransport, namespaces: ReadonlySet<string>): Promise<PodWatch | undefined> {
+  const times = new PodTimes();
+  let heard = performance.now();
+  let isOpen = true;
+  let close = (): void => {};
+  const begin = async (): Promise<string | undefined> => {
+    const { code, body } = await api.ask("GET", `${PODS}?limit=1`);
+    return code === 200 ? body.metadata.resourceVersion : undefined;
+  };
+  /** Watches from this version on. Returns the last version that was seen; undefined if the server no longer has it. */
+  const follow = async (from: string): Promise<string | undefined> => {
+    const response = await server.request("GET", `${PODS}?watch=true&allowWatchBookmarks=true&resourceVersion=${from}`);
+    close = () => void response.destroy();
+    let version = from;
+    for await (const line of createInterface({ input: response })) {
+      const { type, object } = JSON.parse(line);
+      if (type === "ERROR" || response.statusCode !== 200) return undefined;
+      version = object.metadata.resourceVersion;
+      if (type === "BOOKMARK" || !namespaces.has(object.metadata.namespace)) continue;
+      heard = performance.now();
+      times.note(type, object, heard);
+    }
+    return version;
+  };
+  const watch = async (from: string): Promise<void> => {
+    // a server ends each watch after some minutes, and may be restarted
+    for (let version: string | undefined = from; isOpen; ) {
+      version = await (version === undefined ? begin() : follow(version)).catch(() => undefined);
+      if (version === undefined && isOpen) await sleep(RETRY_MS, undefined, { ref: false });
+    }
+  };
+  const first = await begin();
+  if (first === undefined) return undefined;
+  void watch(first);
+  return {
+    times,
+    async settled(signal) {
+      const began = performance.now();
+      const isSettled = (): boolean => performance.now() - Math.max(heard, began) > (times.waiting > 0 ? STUCK_MS : QUIET_MS);
+      while (!signal.aborted && !isSettled()) await sleep(100, undefined, { signal }).catch(() => {});
+    },
+    close() {
+      isOpen = false;
+      close();
+    },
+  };
+}

@@ -1,0 +1,123 @@
+/** Makes requests of the writes in an audit log. */
+import type { Event as AuditEvent } from "../../api/kinds/schema/api/audit.v1.js";
+import { jsonText } from "../../api/machinery/exact.js";
+import { isBuiltIn } from "../../cluster/copies/import-export/groups.js";
+import { parseJson } from "../../server/codec/json.js";
+import { CliError } from "../../client/user-error.js";
+import { MAX_LINE_LENGTH, readLines } from "./log-lines.js";
+import { type LoadRequest, MERGE_PATCH, STRATEGIC_PATCH } from "./request.js";
+
+const METHODS: Readonly<Record<string, string>> = { create: "POST", update: "PUT", patch: "PATCH", delete: "DELETE", deletecollection: "DELETE" };
+/** The target cluster has its own controllers, which write again what these have written. */
+const CONTROL_PLANE = /^system:(serviceaccount:kube-system:|node:|kube-|apiserver$|aggregator$|cloud-controller-manager$)/;
+/** Connections into containers, and tokens, which the log does not show. */
+const UNPLAYABLE = new Set(["exec", "attach", "portforward", "proxy", "token"]);
+/** Questions that are asked as writes. */
+const REVIEWS = /reviews$/;
+const WRITE = /"verb":\s*"(?:create|update|patch|delete|deletecollection)"/;
+
+export interface ReplayCounts {
+  /** Writes that the log has everything for. */
+  playable: number;
+  /** Writes that cannot be played, because the log does not have their objects. */
+  incomplete: number;
+}
+
+/** `speed`: 10 plays ten seconds of the log in one. */
+export async function* replay(file: string, speed: number, counts: ReplayCounts, signal: AbortSignal): AsyncGenerator<LoadRequest, void> {
+  let first: number | undefined;
+  let number = 0;
+  let hasText = false;
+  let hasEvents = false;
+  for await (const whole of readLines(file, signal)) {
+    number++;
+    // this also removes a byte order mark where files were joined
+    const line = whole.trim();
+    if (!line) continue;
+    hasText = true;
+    hasEvents ||= line.includes('"requestURI"');
+    if (line.startsWith("{") && !WRITE.test(line)) continue;
+    if (whole.length > MAX_LINE_LENGTH) throw new CliError(`${file}, line ${number}: this line has more than ${MAX_LINE_LENGTH / 1e6} million characters`);
+    const event = eventIn(line);
+    if (!event) throw new CliError(`${file}, line ${number}: this is no event of an audit log in JSON`);
+    if (!isPlayable(event)) continue;
+    const time = Date.parse(event.requestReceivedTimestamp ?? "");
+    first ??= time;
+    const request = replayed(event, Math.max(0, time - first) / speed);
+    counts[request ? "playable" : "incomplete"]++;
+    if (request) yield request;
+  }
+  if (hasText && !hasEvents && !signal.aborted) throw new CliError(`${file}: this file contains no audit events`);
+}
+
+function eventIn(line: string): AuditEvent | undefined {
+  try {
+    const event = parseJson(line) as AuditEvent;
+    return event.kind === "Event" && typeof event.requestURI === "string" && event.user ? event : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Whether a client other than the control plane has changed something with this request. */
+export function isPlayable({ stage, verb, objectRef, responseStatus, requestURI, user }: AuditEvent): boolean {
+  const { resource = "", subresource = "" } = objectRef ?? {};
+  return (
+    stage === "ResponseComplete" &&
+    Object.hasOwn(METHODS, verb) &&
+    /^\/apis?\//.test(requestURI) &&
+    resource !== "" &&
+    (responseStatus?.code ?? 0) < 300 &&
+    !/[?&]dryRun=/.test(requestURI) &&
+    !UNPLAYABLE.has(subresource) &&
+    !REVIEWS.test(resource) &&
+    !CONTROL_PLANE.test(user.username ?? "")
+  );
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: objects of any kind
+type ReplayBody = any;
+
+/** Undefined if the event lacks the object that the request brought. */
+export function replayed(event: AuditEvent, at: number): LoadRequest | undefined {
+  const { verb, requestURI, objectRef = {}, requestObject, responseObject } = event;
+  const { resource = "", subresource, namespace, name = (responseObject as ReplayBody)?.metadata?.name ?? "" } = objectRef;
+  const isRemoval = METHODS[verb] === "DELETE";
+  if (!isRemoval && (requestObject === undefined || requestObject === null)) return undefined;
+  const [place] = requestURI.split("?");
+  const root = verb === "create" && !subresource ? `${place}/${encodeURIComponent(name)}` : place;
+  return {
+    at,
+    verb,
+    resource: subresource ? `${resource}/${subresource}` : resource,
+    method: METHODS[verb],
+    path: requestURI,
+    type: verb === "patch" ? patchType(event) : requestObject ? "application/json" : undefined,
+    body: requestObject
+      ? jsonText(isRemoval ? deleteOptions(requestObject) : portableBody(requestObject, verb === "create" && !subresource ? name : undefined)).text
+      : undefined,
+    object: subresource ? root.slice(0, -subresource.length - 1) : root,
+    // namespaces are their own namespace in the log
+    namespace: resource === "namespaces" ? undefined : namespace,
+    // a patch of server-side apply can create, too
+    creates: !isRemoval && !subresource,
+  };
+}
+
+/** The log does not say which type a patch has, so its form and its parameters tell. */
+function patchType({ requestObject, requestURI, objectRef }: AuditEvent): string {
+  const patch = requestObject as ReplayBody;
+  if (Array.isArray(patch)) return "application/json-patch+json";
+  if (patch.apiVersion && patch.kind && /[?&]fieldManager=/.test(requestURI)) return "application/apply-patch+yaml";
+  return isBuiltIn(objectRef?.apiGroup ? `${objectRef.apiGroup}/v1` : "v1") ? STRATEGIC_PATCH : MERGE_PATCH;
+}
+
+/** The log has them in an internal version, which clients cannot send. The recorded objects had other uids. */
+const deleteOptions = ({ preconditions: _, ...options }: ReplayBody): ReplayBody => ({ ...options, apiVersion: "v1" });
+
+/** The body without what only fits the recorded cluster. `name`: the one that the recorded cluster chose, as later requests use it. */
+function portableBody(body: ReplayBody, name?: string): ReplayBody {
+  if (Array.isArray(body) || !body.metadata) return body;
+  const { uid, resourceVersion, ...metadata } = body.metadata;
+  return { ...body, metadata: name ? { ...metadata, name } : metadata };
+}

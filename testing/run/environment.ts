@@ -1,0 +1,129 @@
+/** Prepares what one start of the process finds around it: files, variables, and a network. */
+import { once } from "node:events";
+import { existsSync, writeFileSync } from "node:fs";
+import type { Socket } from "node:net";
+import path from "node:path";
+import type { RunContainer, RunFile, WantedPort } from "../../cluster/run/messages.js";
+import { removeFolder, temporaryFolder } from "../../cluster/state/temporary/index.js";
+import { createShutdownStack, type ShutdownStack } from "../../cluster/shutdown-stack.js";
+import { TOKEN_MOUNT } from "../../kubelet/ports.js";
+import { CliError } from "../../client/user-error.js";
+import { findTools } from "../namespaces/tools.js";
+import { warn } from "../../cli/print.js";
+import type { RunFlags } from "../../cli/run.js";
+import { openMounts, wordsToJoin } from "./mounts.js";
+import { argumentsOf, isWithin, kubeconfigFor, variablesOf, withRoot } from "./plan.js";
+import { type ClusterSide, connectToMachine, openPodNetwork, type PodNetwork } from "./pod-network.js";
+import { linkVolumes, type PlacedVolume, placeVolumes, volumeFolder, writeVolume } from "./volumes.js";
+
+export interface RunSettings {
+  readonly flags: RunFlags;
+  /** The user's command, with the path of its program first. */
+  readonly words: readonly string[];
+  readonly server: string;
+  readonly namespace: string;
+  readonly cluster: ClusterSide;
+}
+
+export interface Surroundings {
+  readonly words: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  /** Connects to the process at a port of the pod; undefined if it does not listen there. */
+  connect(wanted: WantedPort): Promise<Socket | undefined>;
+  updateFiles(mount: number, files: readonly RunFile[]): void;
+  updatePorts(): Promise<void>;
+  close(): Promise<void>;
+}
+
+async function connectHere(port: number): Promise<Socket> {
+  const socket = connectToMachine(port);
+  await once(socket, "connect");
+  return socket;
+}
+
+/** The ports of the pod at which another program of this machine listens. It must not get the pod's connections, or probes would succeed for it. */
+async function takenPorts({ ports }: RunContainer, flags: RunFlags): Promise<number[]> {
+  const isTaken = async (port: number): Promise<boolean> => (await connectHere(flags.port?.get(port) ?? port).catch(() => undefined))?.destroy() !== undefined;
+  const taken = (await Promise.all(ports.map(async (port) => ((await isTaken(port)) ? [port] : [])))).flat();
+  for (const port of taken)
+    warn(`port ${flags.port?.get(port) ?? port} is in use on this machine. Use --network pod, or let the program listen elsewhere and say --port ${port}=PORT`);
+  return taken;
+}
+
+interface JoinedNamespaces {
+  /** What goes before the command. */
+  readonly words: readonly string[];
+  readonly network?: PodNetwork;
+}
+
+/** Undefined: the process runs without namespaces. */
+async function openNamespaces(
+  folder: string,
+  volumes: readonly PlacedVolume[],
+  container: RunContainer,
+  { flags, cluster }: RunSettings,
+  undo: ShutdownStack,
+): Promise<JoinedNamespaces | undefined> {
+  const hasNetwork = flags.network === "pod";
+  if (!flags.mounts) return undefined;
+  try {
+    if (process.platform !== "linux") throw new Error("only Linux has them");
+    const tools = findTools(hasNetwork ? ["ip"] : []);
+    if (typeof tools === "string") throw new Error(`these programs of util-linux and iproute2 are missing: ${tools}`);
+    const holder = await openMounts(tools, folder, volumes, hasNetwork ? container.hostname : undefined);
+    undo.add(() => holder.close());
+    const words = wordsToJoin(tools, Number(holder.line), hasNetwork);
+    if (!hasNetwork) return { words };
+    const network = await openPodNetwork(tools, Number(holder.line), container, cluster);
+    undo.add(() => network.close());
+    return { words, network };
+  } catch (error) {
+    const why = `this machine lets you make no namespaces (${(error as Error).message})`;
+    if (hasNetwork) throw new CliError(`--network pod does not work here: ${why}`);
+    warn(`the volumes are not at their paths but in $MOCKUBE_ROOT: ${why}`);
+    return undefined;
+  }
+}
+
+export async function prepareSurroundings(container: RunContainer, settings: RunSettings): Promise<Surroundings> {
+  const { flags, words, namespace } = settings;
+  const undo = createShutdownStack();
+  const folder = temporaryFolder();
+  undo.add(() => removeFolder(folder));
+  try {
+    // the files about names belong to the pod's network
+    const ofNetwork = flags.network === "pod" ? [] : container.mounts.filter(({ kind }) => kind === "file").map((mount) => mount.path);
+    const volumes = placeVolumes(folder, container.mounts).filter((volume) => !ofNetwork.includes(volume.path));
+    const root = path.join(folder, "root");
+    const needed = [process.cwd(), folder, ...words.filter((word) => path.isAbsolute(word) && existsSync(word))];
+    const mountable = volumes.filter((volume) => !needed.some((file) => isWithin(file, volume.path)));
+    const joined = await openNamespaces(folder, mountable, container, settings, undo);
+    linkVolumes(root, volumes);
+    const unmounted = volumes.filter((volume) => !joined || !mountable.includes(volume)).map((volume) => volume.path);
+    const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = container.env;
+    const kubeconfig = path.join(folder, "kubeconfig");
+    const account = volumes.find((volume) => volume.path === TOKEN_MOUNT)?.source;
+    writeFileSync(kubeconfig, JSON.stringify(kubeconfigFor(joined?.network ? `https://${host}:${port}` : settings.server, namespace, account)));
+    const taken = joined?.network ? [] : await takenPorts(container, flags);
+    const args = flags.args ? argumentsOf(container).map((word) => withRoot(word, root, unmounted)) : [];
+    return {
+      words: [...(joined?.words ?? []), ...words, ...args],
+      env: variablesOf(process.env, container, { root, unmounted, kubeconfig, server: joined?.network ? undefined : new URL(settings.server) }),
+      async connect({ port: asked, isNamed, isLocal }) {
+        const own = flags.port?.get(asked);
+        if (joined?.network) return joined.network.connect(own ?? asked, isLocal).catch(() => undefined);
+        // pods must not reach other programs of this machine through this pod
+        return (isNamed || own !== undefined) && !taken.includes(asked) ? connectHere(own ?? asked).catch(() => undefined) : undefined;
+      },
+      updateFiles(mount, files) {
+        // as in a pod, a part of a volume stays as it was
+        if (!container.mounts[mount].subPath) writeVolume(volumeFolder(folder, mount), files);
+      },
+      updatePorts: async () => joined?.network?.update(),
+      close: () => undo.unwind(),
+    };
+  } catch (error) {
+    await undo.unwind();
+    throw error;
+  }
+}

@@ -1,0 +1,127 @@
+/**
+ * Gives a process the network of its pod. It runs in a network namespace with the pod's address. A veth pair leads to a second namespace, the gateway, in which
+ * every address is a local one. mockube listens there on all ports that the process may want, and passes each connection on to the address that it was for.
+ */
+import { readFileSync } from "node:fs";
+import { connect, type Server, type Socket } from "node:net";
+import type { Duplex } from "node:stream";
+import { type RunContainer, splice } from "../../cluster/run/messages.js";
+import { createDoorman } from "../namespaces/socket-broker.js";
+import { hold } from "../namespaces/holder.js";
+import type { NamespaceTools } from "../namespaces/tools.js";
+import { createNames, MACHINE_ADDRESS } from "./dns.js";
+
+/** A program of this machine may listen on 127.0.0.1 or on ::1. */
+export const connectToMachine = (port: number): Socket => connect({ host: "localhost", port, autoSelectFamily: true, noDelay: true });
+
+/** Runs in the gateway. $1 is a process in the pod's namespace, $2 the pod's address. As in containers, each user may listen on low ports. */
+const SETUP = `
+ip link set lo up
+ip link add gateway type veth peer name eth0 netns "$1"
+ip address add ${MACHINE_ADDRESS}/32 dev gateway
+ip link set gateway up
+ip route add "$2/32" dev gateway table local
+ip route add local 0.0.0.0/0 dev lo
+nsenter --target="$1" --net sh -euc '
+  ip link set lo up
+  ip address add "$1/32" dev eth0
+  ip link set eth0 up
+  ip route add default via ${MACHINE_ADDRESS} dev eth0 onlink
+  { echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start; } 2>/dev/null || true' sh "$2"
+echo $$
+read -r _
+`;
+
+/** SSH, HTTP and HTTPS. */
+const USUAL_PORTS = [22, 80, 443];
+const DNS_PORT = 53;
+/** Where a DNS message has the number of its answers. Source: RFC 1035, 4.1.1. */
+const ANSWER_COUNT = 6;
+/** Probes come every few seconds, and each would start the doorman again. */
+const DOORMAN_IDLE_MS = 60_000;
+
+/** The cluster, for a process that has the pod's network. */
+export interface ClusterSide {
+  /** The ports of all Services and their endpoints. */
+  ports(): readonly number[];
+  /** Rejects if no program answers there. */
+  connect(address: string, port: number): Promise<Duplex>;
+  ask(question: Buffer): Promise<Buffer | undefined>;
+}
+
+export interface PodNetwork {
+  /** Connects to the process. `isLocal`: at 127.0.0.1 of the pod. Errors: the system's. */
+  connect(port: number, isLocal: boolean): Promise<Socket>;
+  /** Listens on the ports that are new in the cluster and on the machine. */
+  update(): Promise<void>;
+  close(): Promise<void>;
+}
+
+/** The TCP ports on which programs of this machine listen. Source: proc(5). */
+function machinePorts(): number[] {
+  const tables = ["tcp", "tcp6"].map((name) => {
+    try {
+      return readFileSync(`/proc/net/${name}`, "utf8");
+    } catch {
+      return "";
+    }
+  });
+  return [...tables.join("").matchAll(/^ *\d+: \w+:(\w+) \w+:\w+ 0A /gm)].map(([, port]) => Number.parseInt(port, 16));
+}
+
+/** `owner`: a process in the pod's namespaces. Errors: those of `hold`. */
+export async function openPodNetwork(tools: NamespaceTools, owner: number, { address, mounts }: RunContainer, cluster: ClusterSide): Promise<PodNetwork> {
+  const enter = [tools.nsenter, `--target=${owner}`, "--user", "--preserve-credentials", tools.unshare, "--net"];
+  const gateway = await hold([...enter, "sh", "-euc", SETUP, "sh", String(owner), address]);
+  const doorman = createDoorman(tools, Number(gateway.line), DOORMAN_IDLE_MS);
+  const inner = createDoorman(tools, owner);
+  const resolver = mounts.flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : [])).join("");
+  const names = createNames(cluster.ask, /^search (.*)/m.exec(resolver)?.[1].split(" ") ?? []);
+  const servers = new Map<number, Promise<Server | undefined>>();
+
+  async function pass(socket: Socket): Promise<void> {
+    const { localAddress: to = "", localPort: port = 0 } = socket;
+    socket.allowHalfOpen = true;
+    socket.setNoDelay().on("error", () => socket.destroy());
+    if (to === MACHINE_ADDRESS) return splice(socket, connectToMachine(port));
+    if (names.isOutside(to)) return splice(socket, connect({ host: to, port, noDelay: true }));
+    const tunnel = await cluster.connect(to, port).catch(() => undefined);
+    if (tunnel) splice(socket, tunnel);
+    else if (!socket.destroyed) socket.resetAndDestroy();
+  }
+
+  async function update(): Promise<void> {
+    const listen = async (port: number): Promise<Server> => (await doorman.listen(port, "0.0.0.0")).on("connection", pass).on("error", () => {});
+    for (const port of [...USUAL_PORTS, ...cluster.ports(), ...machinePorts()])
+      if (!servers.has(port))
+        servers.set(
+          port,
+          listen(port).catch(() => undefined),
+        );
+    await Promise.all(servers.values());
+  }
+
+  const [, nameServer] = /^nameserver (\S+)/m.exec(resolver) ?? [];
+  const dns = await doorman.bind(DNS_PORT, nameServer);
+  dns.on("error", () => {});
+  let isClosed = false;
+  dns.on("message", async (question, from) => {
+    const answer = await names.answer(question);
+    // the process connects as soon as it has an address. Most questions are for names with a search domain, and get none
+    if (answer?.readUInt16BE(ANSWER_COUNT) && !isClosed) await update();
+    if (answer && !isClosed) dns.send(answer, from.port, from.address);
+  });
+  await update();
+  return {
+    connect: (port, isLocal) => (isLocal ? inner.connect(port) : doorman.connect(port, address)),
+    update,
+    async close() {
+      isClosed = true;
+      dns.close();
+      doorman.close();
+      inner.close();
+      for (const server of await Promise.all(servers.values())) server?.close();
+      await gateway.close();
+    },
+  };
+}

@@ -1,0 +1,65 @@
+/** The user's process. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { constants } from "node:os";
+import path from "node:path";
+import { CliError } from "../../client/user-error.js";
+import { findProgram } from "../namespaces/tools.js";
+import { withWatchdog } from "../process/watchdog.js";
+
+export interface UserProcess {
+  /** The exit code, after all output. */
+  readonly exited: Promise<number>;
+  /** Also reaches the processes that it has started, such as the program of `go run`. */
+  signal(signal: NodeJS.Signals): void;
+}
+
+/** How long the other processes may take to stop after the first one. */
+const AFTER_WRAPPER_MS = 10_000;
+
+/** The command with the path of its program, so that a wrong name is told before a pod is replaced. */
+export function withProgram([name = "", ...args]: readonly string[]): readonly string[] {
+  if (process.platform === "win32") return [name, ...args];
+  const program = name.includes("/") ? findProgram(path.basename(name), path.resolve(path.dirname(name))) : findProgram(name, process.env.PATH ?? "");
+  if (!program && name.includes("/") && existsSync(name)) throw new CliError(`${name}: permission denied`, 126);
+  if (!program) throw new CliError(`${name}: command not found`, 127);
+  return [program, ...args];
+}
+
+/** Its output goes to this terminal, and to `hear`. */
+export function startProcess(
+  [program, ...args]: readonly string[],
+  env: NodeJS.ProcessEnv,
+  hear: (stream: "stdout" | "stderr", bytes: Buffer) => void,
+): UserProcess {
+  const hasGroups = process.platform !== "win32";
+  // in a group of its own: Ctrl-C would reach it twice otherwise, and controller-runtime gives up its clean stop at a second signal
+  const child = withWatchdog(() => spawn(program, args, { env, stdio: ["inherit", "pipe", "pipe"], detached: hasGroups }), { isGroupLeader: true });
+  for (const stream of ["stdout", "stderr"] as const) child[stream].on("data", (bytes: Buffer) => hear(stream, bytes)).pipe(process[stream], { end: false });
+  const signal = (name: NodeJS.Signals): void => {
+    try {
+      if (child.pid !== undefined) process.kill(hasGroups ? -child.pid : child.pid, name);
+    } catch {
+      // all have ended
+    }
+  };
+  let isSignalled = false;
+  let timer: NodeJS.Timeout | undefined;
+  // as in a container, nothing outlives the first process. But a signal ends `go run` or a shell at once, while the real program still cleans up
+  child.on("exit", () => {
+    timer = setTimeout(signal, isSignalled ? AFTER_WRAPPER_MS : 0, "SIGKILL");
+  });
+  const exited = once(child, "close").then(([code, by]) => {
+    clearTimeout(timer);
+    signal("SIGKILL");
+    return code ?? 128 + constants.signals[by as NodeJS.Signals];
+  });
+  return {
+    exited,
+    signal(name) {
+      isSignalled = true;
+      signal(name);
+    },
+  };
+}

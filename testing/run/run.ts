@@ -1,0 +1,171 @@
+/** `mockube run`: does what the cluster says about the container, until the process has ended. */
+import type { Socket } from "node:net";
+import { createLimiter } from "../../client/limiter.js";
+import { exchangeMessages, type FromProcess, type RunContainer, splice, type ToProcess } from "../../cluster/run/messages.js";
+import { connect, requireSuccess } from "../../cli/target.js";
+import { CliError } from "../../client/user-error.js";
+import { linesOf, warn } from "../../cli/print.js";
+import type { RunFlags } from "../../cli/run.js";
+import { linesTo, type OpenLine } from "./connection.js";
+import { startProcess, type UserProcess, withProgram } from "./process.js";
+import { prepareSurroundings, type RunSettings, type Surroundings } from "./environment.js";
+
+/** After this time without a pod, the user learns what the workload waits for. */
+const PATIENCE_MS = 5000;
+/** Source: pkg/kubelet/kuberuntime minimumGracePeriodInSeconds. */
+const SHORTEST_GRACE_MS = 2000;
+const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+
+interface ProcessRun {
+  readonly start: number;
+  readonly around: Surroundings;
+  readonly process: UserProcess;
+  /** The kubelet stops the container, so the next one starts the process again. */
+  isStopped?: boolean;
+}
+
+class WorkloadRun {
+  private readonly send: (message: FromProcess) => void;
+  /** One message after the other, because a start takes a while. */
+  private readonly inTurn = createLimiter();
+  private readonly questions = new Map<number, (answer: Buffer | undefined) => void>();
+  private readonly settings: RunSettings;
+  private run = "";
+  private ports: readonly number[] = [];
+  private last = 0;
+  private isEnding = false;
+  private failure: Error | undefined;
+  private ended: Promise<void> | undefined;
+  private current: ProcessRun | undefined;
+  private finish = (_: number | Error): void => {};
+  /** The exit code, or what has gone wrong. */
+  readonly result = new Promise<number | Error>((resolve) => {
+    this.finish = resolve;
+  });
+  hasStarted = false;
+
+  constructor(
+    line: Socket,
+    private readonly open: OpenLine,
+    settings: Omit<RunSettings, "cluster">,
+  ) {
+    const connectTo = (address: string, port: number): Promise<Socket> => open("run/connect", { run: this.run, address, port });
+    this.settings = { ...settings, cluster: { ports: () => this.ports, connect: connectTo, ask: (question) => this.ask(question) } };
+    this.send = exchangeMessages<ToProcess, FromProcess>(
+      line,
+      (message) => void this.inTurn(() => this.hear(message)).catch((error: Error) => this.fail(error)),
+    );
+    line.on("close", () => this.fail(new CliError("the cluster has stopped")));
+  }
+
+  /** The user wants the end. */
+  stop(signal: NodeJS.Signals): void {
+    this.isEnding = true;
+    void this.inTurn(async () => (this.current ? this.current.process.signal(signal) : this.finish(0)));
+  }
+
+  private fail(error: Error): void {
+    this.isEnding = true;
+    this.failure ??= error;
+    void this.inTurn(async () => {
+      if (this.current) this.kill(this.current);
+      await this.ended;
+      this.finish(error);
+    });
+  }
+
+  private ask(question: Buffer): Promise<Buffer | undefined> {
+    const id = ++this.last;
+    this.send({ type: "ask", id, message: question.toString("base64") });
+    return new Promise((resolve) => this.questions.set(id, resolve));
+  }
+
+  private async hear(message: ToProcess): Promise<void> {
+    const { current } = this;
+    switch (message.type) {
+      case "hello":
+        this.run = message.run;
+        return;
+      case "start":
+        return this.start(message.start, message.container);
+      case "files":
+        return current?.around.updateFiles(message.mount, message.files);
+      case "ports":
+        this.ports = message.ports;
+        return current?.around.updatePorts();
+      case "signal":
+        if (current?.start !== message.start) return;
+        return message.signal === "SIGTERM" ? this.terminate(current) : this.kill(current);
+      case "connect":
+        return void this.accept(message.id, current?.around.connect(message));
+      case "answer":
+        this.questions.get(message.id)?.(message.message === undefined ? undefined : Buffer.from(message.message, "base64"));
+        this.questions.delete(message.id);
+    }
+  }
+
+  private terminate(run: ProcessRun): void {
+    if (!run.isStopped) run.process.signal("SIGTERM");
+    run.isStopped = true;
+  }
+
+  /** The process has a last moment to clean up on this machine: it may have had no warning, as when the cluster stops. */
+  private kill(run: ProcessRun): void {
+    this.terminate(run);
+    setTimeout(() => this.current === run && run.process.signal("SIGKILL"), SHORTEST_GRACE_MS).unref();
+  }
+
+  private async accept(id: number, connecting: Promise<Socket | undefined> | undefined): Promise<void> {
+    const socket = (await connecting)?.on("error", () => {});
+    const tunnel = socket && (await this.open("run/accept", { run: this.run, connection: id }).catch(() => undefined));
+    if (socket && tunnel) return splice(socket, tunnel);
+    socket?.destroy();
+    this.send({ type: "refused", id });
+  }
+
+  private async start(start: number, container: RunContainer): Promise<void> {
+    // the last process may still have the ports
+    await this.ended;
+    if (this.isEnding) return;
+    const around = await prepareSurroundings(container, this.settings);
+    warn(`the program ${this.hasStarted ? "starts again in" : "runs as"} pod/${container.pod}`);
+    this.hasStarted = true;
+    const process = startProcess(around.words, around.env, (stream, bytes) => this.send({ type: "output", start, stream, bytes: bytes.toString("base64") }));
+    this.current = { start, around, process };
+    this.ended = this.follow(this.current).catch(this.finish);
+  }
+
+  private async follow(run: ProcessRun): Promise<void> {
+    const code = await run.process.exited.finally(() => {
+      this.current = undefined;
+      return run.around.close();
+    });
+    const isLast = this.isEnding || !(run.isStopped || this.settings.flags.restart);
+    this.send({ type: "exit", start: run.start, code, isLast });
+    if (!isLast) return warn(`the program has ended with code ${code}. It starts again when the kubelet starts a container of the workload`);
+    this.isEnding = true;
+    this.finish(this.failure ?? code);
+  }
+}
+
+/** Returns the exit code of the process. */
+export async function runWorkload(kubeconfig: readonly string[], workload: string, command: readonly string[], flags: RunFlags): Promise<number> {
+  if (flags.network === "pod" && !flags.mounts) throw new CliError("--network pod needs the pod's /etc/resolv.conf, so it does not work with --no-mounts");
+  if (!workload.includes("/")) throw new CliError(`write the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`);
+  const words = withProgram(command);
+  const api = await connect(kubeconfig);
+  const namespace = flags.namespace || api.namespace;
+  const open = linesTo(api.access);
+  const line = await open("run", { workload, namespace, container: flags.container, network: flags.network });
+  const run = new WorkloadRun(line, open, { flags, words, namespace, server: api.access.url });
+  for (const signal of SIGNALS) process.on(signal, () => run.stop(signal));
+  const explain = async (): Promise<void> => {
+    const { text } = await requireSuccess(api.ask("GET", `/mockube/why?${new URLSearchParams({ object: workload, namespace })}`));
+    if (!run.hasStarted) warn("no container of the workload has started yet:", ...linesOf(text));
+  };
+  setTimeout(() => void (run.hasStarted || explain().catch(() => {})), PATIENCE_MS).unref();
+  const result = await run.result;
+  await new Promise<void>((resolve) => (line.destroyed ? resolve() : line.on("close", resolve).end()));
+  if (result instanceof Error) throw result;
+  return result;
+}
