@@ -9,6 +9,7 @@ WORKDIR /app
 COPY --from=build /app/package.json ./
 COPY --from=build /app/node_modules node_modules
 COPY --from=build /app/dist dist
+COPY --from=build /app/labs/lessons labs/lessons
 RUN ln -s /app/dist/cli/main.js /usr/local/bin/mockube && install -d -o node -g node /state
 USER node
 VOLUME /state

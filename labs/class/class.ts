@@ -8,7 +8,7 @@ import { createLimiter } from "../../client/limiter.js";
 import { boardToken } from "../../ui/class/tokens.js";
 import { CliError } from "../../client/user-error.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
-import { findLab, type Lab, ownLabs } from "../engine/format.js";
+import { findAgain, findLab, type Lab, ownLabs, placeOf } from "../engine/format.js";
 import { openPages, type PageServer } from "../../ui/server/server.js";
 import type { ClassAddress } from "./address.js";
 import { boardRoutes } from "./board.js";
@@ -63,16 +63,16 @@ const CHECKS_AT_ONCE = 2;
 /** More than checks: no learner works yet, and preparing is mostly waiting for pods. */
 const PREPARED_AT_ONCE = 8;
 
-/** The lab, and the name by which the next start finds it. */
-async function labOf(wanted: string | undefined, known: Roster | undefined, again: boolean): Promise<{ readonly lab: Lab; readonly name: string }> {
-  const given = wanted ?? known?.lab ?? (await ownLabs()).find(({ level }) => level === "beginner")?.name ?? "";
-  const lab = await findLab(given);
-  const name = lab.folder === path.resolve(given) ? lab.folder : given;
-  if (known && known.lab !== name && !again)
-    throw new CliError(
-      `this class works at ${known.lab}. --again begins ${lab.name} instead, and removes what learners have done; another --state is another class`,
-    );
-  return { lab, name };
+/** The requested lab, or else the one that the class already works on. Changing the lab needs `again`. */
+async function chooseLab(wanted: string | undefined, known: Roster | undefined, again: boolean): Promise<Lab> {
+  if (known && wanted === undefined) return findAgain(known.lab);
+  const lab = await findLab(wanted ?? (await ownLabs()).find(({ level }) => level === "beginner")?.name ?? "");
+  if (!known || again) return lab;
+  const current = await findAgain(known.lab).catch(() => undefined);
+  if (current?.folder === lab.folder) return lab;
+  throw new CliError(
+    `this class works at ${known.lab}. --again begins ${lab.name} instead, and removes what learners have done; another --state is another class`,
+  );
 }
 
 /** Errors: CliError, or the operating system's for ports and folders. */
@@ -93,7 +93,7 @@ export async function openClass({
   const names = wanted ?? known?.names ?? [];
   if (names.length === 0) throw new CliError("who learns? Say how many, as in --learners 30, or who, as in --names ana,ben");
   const all = learnersOf(names);
-  const { lab, name } = await labOf(wantedLab, known, again);
+  const lab = await chooseLab(wantedLab, known, again);
   const lesson: Lesson = { lab, language, inTurn: createLimiter(CHECKS_AT_ONCE), preparing: createLimiter(PREPARED_AT_ONCE) };
   const ports = await portsFor(all, port, known, address.listen);
 
@@ -128,7 +128,7 @@ export async function openClass({
     const tokens = new Map(codes.map((code, i) => [code, learners[i].token]));
     pages = await openPages(address.listen, ports.pages, finderOf({ token, board: { routes }, learners, codes: tokens }));
     const others = known?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
-    await writeRoster(folder, { token, port: pages.port, lab: name, names, ports: [...others, ...learners.map(({ id, port }) => ({ id, port }))] });
+    await writeRoster(folder, { token, port: pages.port, lab: placeOf(lab), names, ports: [...others, ...learners.map(({ id, port }) => ({ id, port }))] });
     return {
       lab,
       url: url(),

@@ -1,4 +1,5 @@
 /** Reads a lab from its folder: lab.yaml has the steps, checks and solutions; en.md and other languages have the texts; files/ has the learner's files. */
+import { existsSync } from "node:fs";
 import { cp, mkdir, readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -121,29 +122,35 @@ export async function readLab(folder: string): Promise<Lab> {
   return { name: path.basename(folder), folder, level, minutes, order, exam, steps, words };
 }
 
-/** The labs that come with mockube, next to the program. */
-const OWN = fileURLToPath(new URL("../../labs", import.meta.url));
+/** The built-in labs. The path is the same from this file and from the bundle. */
+const LESSONS = fileURLToPath(new URL("../../labs/lessons", import.meta.url));
 
-/** Finds one of mockube's labs by its name, or any lab by its folder. */
+const isLab = (folder: string): boolean => existsSync(path.join(folder, "lab.yaml"));
+
+/** Finds a built-in lab by its name, or any lab by its folder. */
 export async function findLab(name: string): Promise<Lab> {
-  const places = [path.join(OWN, name), path.resolve(name)];
-  for (const place of places) if (await stat(path.join(place, "lab.yaml")).catch(() => undefined)) return readLab(place);
+  const folder = path.resolve(name);
+  // earlier releases shipped the lessons as labs/NAME, and scripts may still use that path
+  const moved = path.dirname(folder) === path.dirname(LESSONS) ? [path.join(LESSONS, path.basename(folder))] : [];
+  const found = [path.join(LESSONS, name), folder, ...moved].find(isLab);
+  if (found) return readLab(found);
   const names = (await ownLabs()).map((lab) => lab.name);
   throw new CliError(`there is no lab "${name}"; there are ${names.join(", ")}`);
 }
 
-/** The text by which a lab is found again: the name of one of mockube's labs, because mockube may be installed elsewhere by then, else the folder. */
-export const placeOf = ({ name, folder }: Lab): string => (path.dirname(folder) === OWN ? name : folder);
+/** How a lab is stored: a built-in lab by its name, because mockube may be reinstalled elsewhere, any other by its folder. */
+export const placeOf = ({ name, folder }: Lab): string => (path.dirname(folder) === LESSONS ? name : folder);
 
-/** Finds a lab that has begun. Earlier versions stored the full path of mockube's labs. */
-export async function findAgain(place: string): Promise<Lab> {
-  const isGone = path.isAbsolute(place) && !(await stat(place).catch(() => undefined));
-  return findLab(isGone && path.basename(path.dirname(place)) === "labs" ? path.basename(place) : place);
+/** Finds a lab by its stored name or folder. Earlier releases stored a built-in lab's full path, ending in labs/NAME. */
+export function findAgain(place: string): Promise<Lab> {
+  const name = path.basename(place);
+  const isOldPath = path.isAbsolute(place) && path.basename(path.dirname(place)) === "labs" && !isLab(place);
+  return findLab(isOldPath && isLab(path.join(LESSONS, name)) ? name : place);
 }
 
 /** mockube's labs in the order of the course: by level, then by their place, and short ones first. */
 export async function ownLabs(): Promise<readonly Lab[]> {
-  const labs = await Promise.all((await readdir(OWN)).sort().map((name) => readLab(path.join(OWN, name))));
+  const labs = await Promise.all((await readdir(LESSONS)).sort().map((name) => readLab(path.join(LESSONS, name))));
   const placeIn = ({ order = Number.MAX_SAFE_INTEGER }: Lab): number => order;
   return labs.sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level) || placeIn(a) - placeIn(b) || a.minutes - b.minutes);
 }

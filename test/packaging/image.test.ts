@@ -37,7 +37,7 @@ function baseImage(): string {
 function copyBuilt(from: string, to: string): void {
   const { packages } = JSON.parse(read("package-lock.json")) as { packages: Record<string, { dev?: boolean }> };
   const kept = Object.keys(packages).filter((name) => name && !packages[name].dev && existsSync(path.join(ROOT, name)));
-  const sources = { "/app/package.json": ["package.json"], "/app/node_modules": kept, "/app/dist": ["dist"] }[from];
+  const sources = { "/app/package.json": ["package.json"], "/app/node_modules": kept, "/app/dist": ["dist"], "/app/labs/lessons": ["labs/lessons"] }[from];
   if (!sources) throw new Error(`the first stage has no ${from}`);
   for (const source of sources) {
     const at = source === "dist" ? path.join(buildOnce(), "dist") : path.join(ROOT, source);

@@ -32,7 +32,8 @@ function build(folder: string): void {
   if (isCurrent(ROOT)) cpSync(path.join(ROOT, "dist"), dist, { recursive: true });
   else execFileSync(process.execPath, [path.join(ROOT, "scripts/build.mjs"), "--outdir", dist, "--no-types"]);
   // the package has this folder next to dist/
-  symlinkSync(path.join(ROOT, "labs"), path.join(folder, "labs"));
+  mkdirSync(path.join(folder, "labs"));
+  symlinkSync(path.join(ROOT, "labs/lessons"), path.join(folder, "labs/lessons"));
   symlinkSync(path.join(dist, "cli/main.js"), path.join(folder, "bin/mockube"));
 }
 

@@ -21,7 +21,7 @@ import { startCluster } from "../../../cluster/index.js";
 import { ROOT } from "../../repository/files.js";
 import { buildOnce, mockube } from "../../cli/mockube.js";
 
-const LABS = path.join(ROOT, "labs");
+const LABS = path.join(ROOT, "labs/lessons");
 const LANGUAGES = ["en", "ko"];
 
 let folder: string;
@@ -69,6 +69,12 @@ describe("a lab that has begun, when mockube has moved", () => {
     expect(firstStep({ ...lab, folder: "/mine/volumes" }, "/desk", "en").lab).toBe("/mine/volumes");
     expect((await findAgain("/gone/mockube/labs/volumes")).folder).toBe(lab.folder);
     await expect(findAgain("/gone/volumes")).rejects.toThrow('there is no lab "/gone/volumes"');
+  });
+  it("is found by its path in this installation from before the lessons moved to labs/lessons", async () => {
+    const oldPath = path.join(ROOT, "labs/volumes");
+    expect((await findAgain(oldPath)).folder).toBe(path.join(LABS, "volumes"));
+    expect((await findLab(oldPath)).folder).toBe(path.join(LABS, "volumes"));
+    await expect(findLab("/gone/labs/volumes")).rejects.toThrow('there is no lab "/gone/labs/volumes"');
   });
 });
 
