@@ -4,14 +4,14 @@ import type { PodsMode } from "../dns/plugins/kubernetes/answer.js";
 import { type App, createRequestHandler } from "./calls/app.js";
 import { type ClusterMethods, createClusterMethods } from "./calls/index.js";
 import type { SharedClusterConfig } from "./shared-config.js";
-import type { ControlPlane } from "./control-plane.js";
+import type { ControlPlane, EtcdPort } from "./types.js";
 import type { AddFault } from "./faults/index.js";
-import { forkCluster } from "./copies/fork/index.js";
-import { type Snapshot, snapshotCluster } from "./copies/fork/snapshot.js";
+import type { Snapshot } from "./copies/snapshots/types.js";
+import { snapshotCluster } from "./copies/fork/snapshot.js";
 import { restore } from "./copies/snapshots/restore.js";
-import type { EtcdPort } from "./control/etcd/listener.js";
-import type { IngressPorts } from "./network/ingress/index.js";
-import { type AdminConnection, kubeconfigFileGetter, renderKubeconfig, lazyKubeconfigFile, type ContextChange, renderUserKubeconfig } from "../client/kubeconfig/index.js";
+import type { IngressPorts } from "./network/ingress/types.js";
+import { type AdminConnection, renderKubeconfig, type ContextChange, renderUserKubeconfig } from "../client/kubeconfig/index.js";
+import { kubeconfigFileGetter, lazyKubeconfigFile } from "./identity/kubeconfig-file.js";
 import { urlHost } from "./identity/certificate-names.js";
 import type { RecordedRequests } from "./faults/request-recorder.js";
 import { assertNoOptions } from "./options/rules.js";
@@ -124,10 +124,12 @@ interface ClusterHandleOptions extends Pick<Cluster, "port" | "made" | "context"
   readonly kubeconfigPath?: string;
   /** The DNS port of a fork, which is open before its DNS starts. */
   readonly dnsPort?: number | undefined;
+  /** Passed in, because a fork gets its own `Cluster` from this file. */
+  forkCluster(origin: ControlPlane): Promise<Cluster>;
 }
 
 /** The object that callers get for a control plane whose API server listens at `port`. */
-export function createClusterHandle(plane: ControlPlane, { port, dnsPort, kubeconfigPath, ...rest }: ClusterHandleOptions): Cluster {
+export function createClusterHandle(plane: ControlPlane, { port, dnsPort, kubeconfigPath, forkCluster, ...rest }: ClusterHandleOptions): Cluster {
   const { common, volumesDir, client, informers, clock, time, why, context } = plane;
   const connection = adminConnection(common, port);
   const kubeconfig = renderKubeconfig(connection);

@@ -8,8 +8,7 @@ import type { ClientCaBundle } from "../server/auth/client-certificates.js";
 import { isInProcessSocket } from "../server/http/tls-terminator.js";
 import { API_ADDRESS } from "./components/bootstrap.js";
 import { routeForkRequests } from "./control/fork-paths.js";
-import { getControlRoutes } from "./control/index.js";
-import type { ControlPlane } from "./control-plane.js";
+import type { ControlPlane } from "./types.js";
 import { apiServerFlags, FRONT_PROXY_FLAGS } from "./options/apiserver-flags.js";
 import { urlHost } from "./identity/certificate-names.js";
 import { createRemoteKubeletRuntime } from "./network/remote-kubelets/index.js";
@@ -37,7 +36,7 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, ready
       ...options.flags,
     }),
     metrics: () => plane.context.queues.text() + (plane.dns?.metrics.text() ?? ""),
-    control: getControlRoutes(plane),
+    control: plane.controlRoutes(),
     onInternalError: (error, request) => log.error({ error: (error as Error).stack ?? String(error), url: request.url }, "internal error"),
   };
 }

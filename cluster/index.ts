@@ -14,7 +14,7 @@ export type { AddFault, Fault, FaultOptions, NodeFault } from "./faults/index.js
 export { AUTHORIZATION_MODES, type AuthorizationMode, type ClusterOptions, ENVIRONMENTS, IMAGE_MODES, PACES } from "./options/index.js";
 export type { RequestRecordingOptions, RecordedRequests } from "./faults/request-recorder.js";
 export type { RequestSelection } from "../server/faults/selection.js";
-export type { Snapshot } from "./copies/fork/snapshot.js";
+export type { Snapshot } from "./copies/snapshots/types.js";
 export { startCluster } from "./start.js";
 export type { UserOptions } from "./identity/users.js";
 export { startClusterInThread, type ThreadCluster, type ThreadOptions } from "./worker/index.js";

@@ -17,10 +17,12 @@ import { type ClockFile, clockFile } from "./state/clock-file.js";
 import { type Cluster, createClusterHandle, adminConnection } from "./cluster.js";
 import { resolveSettings, withCredentials } from "./shared-config.js";
 import { listenControlGrpc } from "./control/grpc-listener.js";
-import { type ControlPlane, createControlPlane } from "./control-plane.js";
+import type { ControlPlane } from "./types.js";
+import { createControlPlane } from "./control-plane.js";
 import { importStartObjects, readStartObjects } from "./copies/import-export/start.js";
 import { listen } from "./http-server.js";
-import { kubeconfigDestinations, forgetKubeconfig, type ContextChange, writeKubeconfig } from "../client/kubeconfig/index.js";
+import { kubeconfigDestinations } from "./identity/kubeconfig-file.js";
+import { forgetKubeconfig, type ContextChange, writeKubeconfig } from "../client/kubeconfig/index.js";
 import { publishNodePorts } from "./network/node-ports.js";
 import { createDeferredStart, idleOrBusy, isLargeCluster } from "./components/deferred-start.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
@@ -32,6 +34,8 @@ import { removeFolder, temporaryFolder } from "./state/temporary/index.js";
 import { createShutdownStack, type ShutdownStack } from "./shutdown-stack.js";
 import { beginUpgrade, type Upgrade } from "./state/upgrade.js";
 import { writeVersionFile, resolveKubernetesVersion } from "./state/version-file.js";
+import { createControlRoutes } from "./control/index.js";
+import { forkCluster } from "./copies/fork/index.js";
 
 /**
  * Starts a cluster: store → server → controllers and kubelet → DNS; ready when this resolves. Errors: StorageError, or the operating system's for ports and
@@ -100,6 +104,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
         audit,
         snapshots: folder === undefined ? undefined : { folder: path.join(folder, "snapshots"), store },
         seed,
+        createControlRoutes,
       },
       shutdown,
     );
@@ -161,7 +166,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
       await plane.childForks.end();
       await shutdown.unwind();
     };
-    return createClusterHandle(plane, { port, made: isFirstStart, kubeconfigPath: files.at(0), context: contexts.at(0), stop });
+    return createClusterHandle(plane, { port, made: isFirstStart, kubeconfigPath: files.at(0), context: contexts.at(0), stop, forkCluster });
   } catch (error) {
     await shutdown.unwind();
     cleanUp?.();

@@ -132,3 +132,5 @@ export function manualClock(start: number): ManualClock {
     },
   };
 }
+
+export const isManual = (clock: Clock): clock is ManualClock => "advance" in clock;

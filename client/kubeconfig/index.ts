@@ -7,7 +7,6 @@ import type { IsClusterGone } from "./entries.js";
 import { type UserCertificate, type AdminConnection, renderKubeconfig, NAME, type KubeconfigOwner } from "./render.js";
 
 export type { ContextChange } from "./edit.js";
-export { kubeconfigDestinations, kubeconfigFileGetter, lazyKubeconfigFile } from "../../cluster/identity/kubeconfig-file.js";
 export { type AdminConnection, renderKubeconfig, renderUserKubeconfig } from "./render.js";
 
 /** The addresses of clusters in memory that run in this process. */

@@ -24,5 +24,6 @@
  */
 export { createRemoteClient, type RemoteClientOptions } from "./client.js";
 export type { ApiConnection } from "./connection.js";
-export { createRemoteInformers, type InformerSelection, type RemoteInformers, type RemoteInformersOptions } from "./informers.js";
+export { createRemoteInformers, type RemoteInformers, type RemoteInformersOptions } from "./informers.js";
+export type { InformerSelection } from "./reflected-informer.js";
 export { hasServerStatus, isRejectedByServer } from "./errors.js";

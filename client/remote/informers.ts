@@ -1,23 +1,9 @@
 import type { KubeObject } from "../../api/kinds/object.js";
-import type { ClientListOptions, Informer, Informers, ResourceRef } from "../client.js";
+import type { Informer, Informers, ResourceRef } from "../client.js";
 import type { ObjectCache } from "./client.js";
 import type { ApiConnection } from "./connection.js";
-import { type InformerOptions, ReflectedInformer } from "./reflected-informer.js";
+import { type InformerOptions, ReflectedInformer, type InformerSelection } from "./reflected-informer.js";
 import { createRequestSender, type RestClientOptions, realSleep } from "./requests.js";
-
-/** Which objects of a resource the informers hold. */
-export interface InformerSelection extends ClientListOptions {
-  readonly ref: ResourceRef;
-  /** Only those in this namespace. */
-  readonly namespace?: string;
-  /**
-   * Only those in namespaces that have objects of another resource, such as Secrets where pods are. `counts`: which of these other objects matter; all by
-   * default. Informers show the others only when all that is beside them is there. Each of these namespaces has a watch, and so a connection, of its own.
-   */
-  readonly beside?: { readonly ref: ResourceRef; counts?(object: KubeObject): boolean };
-  /** Leaves out which fields each manager owns (`fieldsV1`): this can be half of an object. Updates do not change what the server knows of it. */
-  readonly isLean?: boolean;
-}
 
 export interface RemoteInformersOptions extends RestClientOptions {
   /** For resources of which not all objects are needed. */

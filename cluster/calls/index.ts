@@ -1,5 +1,5 @@
 /** The methods of a cluster for tests. Each has its own file. */
-import type { ControlPlane } from "../control-plane.js";
+import type { ControlPlane } from "../types.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import { type Apply, createApplyCall } from "./apply.js";
 import { type Events, createEventsCall } from "./events.js";

@@ -7,7 +7,8 @@ import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
 import { forEachYielding, scheduleTask } from "../../server/cooperative-tasks.js";
 import { decodeEntry } from "../../server/pipeline/objects.js";
 import type { Store } from "../../storage/index.js";
-import { componentStartSteps, type ControlPlane } from "../control-plane.js";
+import { componentStartSteps } from "./start.js";
+import type { ControlPlane, DeferredStart } from "../types.js";
 import { createDeferred } from "./deferred.js";
 import type { ShutdownStack } from "../shutdown-stack.js";
 
@@ -37,16 +38,6 @@ export function idleOrBusy(store: Store, revision: number, idle: Promise<void>):
   const watcher = store.watch({ prefix: "", after: store.revision, onEvents: check });
   check();
   return Promise.race([idle, busy.promise]).finally(() => watcher.stop());
-}
-
-export interface DeferredStart {
-  readonly old: DeferredInitialSync;
-  /** Starts the components, one after the other, in later turns of the event loop. */
-  start(plane: ControlPlane): void;
-  /** Resolves when the components take new work, or when the cluster stops before. */
-  acts(): Promise<void>;
-  /** Resolves when all components run and were told of all objects, or when the cluster stops before. */
-  started(): Promise<void>;
 }
 
 function* preloadObjects({ store, server }: ControlPlane, resources: readonly string[]): Iterable<unknown> {

@@ -1,7 +1,17 @@
-import { type ControlPlane, startComponents, startClusterDns } from "../control-plane.js";
+import type { ControlPlane } from "../types.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import { startSkipping } from "../time/skipping/index.js";
-import type { ShutdownStack } from "../shutdown-stack.js";
+import { createShutdownStack, type ShutdownStack } from "../shutdown-stack.js";
+import { isManual } from "../../client/clock/clock.js";
+import { certificateTime } from "../identity/credential-clock.js";
+import type { Controller, RunningController } from "../../client/component/types.js";
+import { startDns } from "../../dns/index.js";
+import { signRequest } from "../../server/auth/sign.js";
+import { apiServerControllers, createControllers } from "./controllers.js";
+import { seededRandom } from "./random.js";
+
+/** DNS has its own random numbers, so that the number of queries does not change the names of pods. */
+const DNS_SEED = 0x646e73;
 
 interface StartComponentsOptions {
   /** Called before each step. */
@@ -11,7 +21,12 @@ interface StartComponentsOptions {
 }
 
 /** Starts the controllers and the kubelets, then DNS at this port (0: any free port). */
-export async function startComponentsAndDns(plane: ControlPlane, dnsPort: number | false, shutdown: ShutdownStack, options: StartComponentsOptions = {}): Promise<void> {
+export async function startComponentsAndDns(
+  plane: ControlPlane,
+  dnsPort: number | false,
+  shutdown: ShutdownStack,
+  options: StartComponentsOptions = {},
+): Promise<void> {
   const { progress = () => {}, start = startComponents } = options;
   const { common, clock, store, context, onMoved } = plane;
   if (isSkipping(clock)) {
@@ -30,4 +45,68 @@ export async function startComponentsAndDns(plane: ControlPlane, dnsPort: number
   if (dnsPort === false) return;
   progress("Starting DNS");
   await startClusterDns(plane, dnsPort, shutdown);
+}
+
+/** Starts the components that act on objects: those of the API server itself, the controllers and the kubelets. */
+export function startComponents(plane: ControlPlane): void {
+  for (const { start } of componentStartSteps(plane)) start();
+}
+
+interface ComponentStartStep extends Pick<Controller, "readsAll"> {
+  start(): void;
+}
+
+/** The same as steps, one for each component. */
+export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentStartStep> {
+  const { common, server, tokens, volumesDir, pods, context, faults } = plane;
+  const componentShutdown = createShutdownStack();
+  plane.componentShutdown = componentShutdown;
+  const { ranges, runs, environment, credentials } = common;
+  const { ca } = credentials.certificates;
+  const credentialTime = certificateTime(context.clock);
+  const running: RunningController[] = [];
+  componentShutdown.add(() => running.reverse().map((r) => r.stop()));
+  const toStartStep = (component: Controller): ComponentStartStep => ({
+    readsAll: component.readsAll,
+    start: () => void running.push(component.start(context)),
+  });
+  yield* apiServerControllers(ranges, server.aggregator).map(toStartStep);
+  if (!runs("external-addresses")) return;
+  const components = createControllers({
+    kinds: server.services.kinds,
+    caCert: ca.cert,
+    sign: (request, terms) => signRequest(ca, request, { ...terms, now: credentialTime.at(terms.now) }),
+    token: tokens.forSecret,
+    volumesDir,
+    environment,
+    kubelet: pods?.kubelet,
+    others: (namespace) => server.aggregator.empty(namespace),
+    askServer: (question) => server.aggregator.read(question),
+    shortestStayMs: isManual(context.clock) ? 0 : common.options.shortestStopMs,
+    faulty: faults.drivers,
+  });
+  yield* components.filter(({ name }) => runs(name)).map(toStartStep);
+}
+
+/** Starts DNS at this port (0: any free port). */
+async function startClusterDns(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<void> {
+  const { host, log, options, credentials } = plane.common;
+  const { grpc, ...settings } = options.dns ?? {};
+  const overGrpc = grpc && { port: grpc.port, tls: grpc.plaintext ? undefined : credentials.certificates.server };
+  const { informers, clock } = plane;
+  const dns = await startDns({
+    ...settings,
+    outside: options.outside,
+    grpc: overGrpc,
+    informers,
+    clock,
+    host,
+    port,
+    log,
+    random: seededRandom(plane.seed ^ DNS_SEED),
+    faults: plane.faults.names,
+    readsAfter: plane.late && plane.wake?.(),
+  });
+  shutdown.add(() => dns.stop());
+  plane.dns = dns;
 }

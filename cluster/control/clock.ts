@@ -1,6 +1,6 @@
 import { badRequest } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import type { ControlPlane } from "../control-plane.js";
+import type { ControlPlane } from "../types.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import type { ManualTime } from "../time/settle.js";
 import { parseDurationMs, durationParameter } from "./parameters.js";

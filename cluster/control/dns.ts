@@ -2,7 +2,7 @@ import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { badRequest } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import type { ControlPlane } from "../control-plane.js";
+import type { ControlPlane } from "../types.js";
 import { toLocalHost } from "./address.js";
 import { dnsQuery } from "./dns-query.js";
 

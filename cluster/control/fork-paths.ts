@@ -1,14 +1,7 @@
 /** Forks have their own ports. Clients that reach only the cluster's port, for example in a container, reach its forks below `/mockube/forks/ID/`. */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import type { ControlPlane } from "../control-plane.js";
-
-/** A fork to which the cluster forwards requests. */
-export interface ForkHandle {
-  server(): Promise<Server>;
-  /** Keeps the fork alive until the returned function is called. */
-  hold(): () => void;
-}
+import type { ControlPlane } from "../types.js";
 
 /** The beginning of the forks' paths. */
 export const FORK_PATH_PREFIX = "/mockube/forks/";

@@ -1,41 +1,16 @@
 /** Forks for clients over HTTP and gRPC, which may be killed before they end their forks. */
 import { badRequest, customError, notFound } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import type { ControlPlane } from "../control-plane.js";
+import type { ControlPlane } from "../types.js";
 import { createFork } from "../copies/fork/index.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
 import { renderKubeconfig } from "../../client/kubeconfig/index.js";
 import { formatHostPort } from "./address.js";
 import { createShutdownStack } from "../shutdown-stack.js";
-import { FORK_PATH_PREFIX, type ForkHandle } from "./fork-paths.js";
-import { createIdleLease, type IdleLease } from "./idle-lease.js";
+import { FORK_PATH_PREFIX } from "./fork-paths.js";
+import type { ForkInfo } from "../copies/fork/types.js";
+import { createIdleLease } from "./idle-lease.js";
 import { durationParameter } from "./parameters.js";
-
-/** What the client that makes a fork gets. */
-interface ForkInfo {
-  readonly id: string;
-  readonly url: string;
-  readonly token: string;
-  /** The certificate authority in PEM. */
-  readonly ca: string;
-  readonly kubeconfig: string;
-  /** The address of DNS, such as `127.0.0.1:10053`; absent if the cluster has no DNS. */
-  readonly dns?: string;
-  /** The address of the control API over gRPC; absent if the cluster was started without it. */
-  readonly control?: string;
-}
-
-/** What the cluster keeps about a fork. */
-export interface LeasedFork extends ForkHandle {
-  readonly info: ForkInfo;
-  end(): Promise<void>;
-}
-
-/** What a fork gets from the cluster it was made of, if a client made it over HTTP or gRPC. */
-export interface ForkLease extends Pick<IdleLease, "hold"> {
-  /** The number of forks of the same cluster, including forks of forks. */
-  readonly family: { size: number };
-}
 
 /** The most forks at a time. Each takes a port and about a megabyte, and more when it is used. */
 const MAX_FORKS = 200;

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import type { ControlPlane } from "../control-plane.js";
+import type { ControlPlane } from "../types.js";
 import { type ListeningPort, listenTcp } from "../network/tcp-listener.js";
 import type { ShutdownStack } from "../shutdown-stack.js";
 

@@ -1,7 +1,7 @@
 /** The control API: what clients in any language can ask of a cluster beyond the Kubernetes API. Each subject has a file. */
 import type { ControlRoutes } from "../../server/http/control.js";
 import { createClusterMethods } from "../calls/index.js";
-import type { ControlPlane } from "../control-plane.js";
+import type { ControlPlane } from "../types.js";
 import { runRoutes } from "../run/index.js";
 import { trackCalls } from "../time/skipping/track-calls.js";
 import { createSnapshots } from "../copies/snapshots/index.js";
@@ -17,10 +17,7 @@ import { userRoutes } from "./users.js";
 import { waitRoutes } from "./wait.js";
 import { whyRoutes } from "./why.js";
 
-/** The routes of one cluster, the same for HTTP and gRPC. */
-export const getControlRoutes = (plane: ControlPlane): ControlRoutes => (plane.control ??= createControlRoutes(plane));
-
-function createControlRoutes(plane: ControlPlane): ControlRoutes {
+export function createControlRoutes(plane: ControlPlane): ControlRoutes {
   const { clock, auditBroadcaster: audience, common, wake, late } = plane;
   const calls = createClusterMethods(plane);
   const { apply, wait } = trackCalls(clock, calls);

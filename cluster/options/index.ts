@@ -6,7 +6,7 @@ import type { Programs } from "../../containers/own/types.js";
 import type { AdmissionSettings } from "../../server/pipeline/admission/plugin-flags.js";
 import type { UserInfo } from "../../server/pipeline/types.js";
 import type { AuditSettings } from "../faults/audit.js";
-import type { IngressSettings } from "../network/ingress/index.js";
+import type { IngressSettings } from "../network/ingress/types.js";
 import type { RequestRecordingOptions } from "../faults/request-recorder.js";
 import type { ServiceAccountOptions } from "../identity/service-accounts.js";
 

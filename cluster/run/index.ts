@@ -8,7 +8,7 @@ import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter, ConnectionHijack } from "../../server/http/control.js";
 import type { ClusterMethods } from "../calls/index.js";
-import type { ControlPlane } from "../control-plane.js";
+import type { ControlPlane } from "../types.js";
 import { splice } from "./messages.js";
 import { watchClusterPorts } from "./ports.js";
 import { RunSession } from "./session.js";

@@ -8,8 +8,8 @@ import type { NamespacedOptions } from "../calls/types.js";
 import { type Cluster, type User, createUserHandle } from "../cluster.js";
 import type { Fault, FaultOptions, NodeFault } from "../faults/index.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
-import type { Snapshot } from "../copies/fork/snapshot.js";
-import { kubeconfigFileGetter } from "../../client/kubeconfig/index.js";
+import type { Snapshot } from "../copies/snapshots/types.js";
+import { kubeconfigFileGetter } from "../identity/kubeconfig-file.js";
 import type { RecordedRequests } from "../faults/request-recorder.js";
 import { assertNoOptions } from "../options/rules.js";
 import type { ManualTime } from "../time/settle.js";
@@ -31,7 +31,12 @@ function toCloneable(what: unknown): unknown {
 }
 
 /** `forget` is called when the cluster has stopped; `kubeconfigPath` is the file of the option `kubeconfig`. */
-export function createThreadClusterProxy(thread: WorkerThread, description: ClusterDescription, forget = (): void => {}, kubeconfigPath?: string): ThreadCluster {
+export function createThreadClusterProxy(
+  thread: WorkerThread,
+  description: ClusterDescription,
+  forget = (): void => {},
+  kubeconfigPath?: string,
+): ThreadCluster {
   const { id, isTimed, ...plain } = description;
   thread.retain();
 

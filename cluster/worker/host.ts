@@ -1,11 +1,21 @@
 /** Runs clusters in the worker thread, and performs the operations that the main thread asks for. */
 import type { Cluster } from "../cluster.js";
 import type { Fault } from "../faults/index.js";
-import type { Snapshot } from "../copies/fork/snapshot.js";
+import type { Snapshot } from "../copies/snapshots/types.js";
 import type { ClusterOptions } from "../options/index.js";
 import { startCluster } from "../start.js";
 import type { UserOptions } from "../identity/users.js";
-import { ANSWERED, type ThreadReply, type CallbackRequest, ENDED, serializeError, isCallbackHandle, type CallbackResult, type ThreadCall, type ThreadPorts } from "./messages.js";
+import {
+  ANSWERED,
+  type ThreadReply,
+  type CallbackRequest,
+  ENDED,
+  serializeError,
+  isCallbackHandle,
+  type CallbackResult,
+  type ThreadCall,
+  type ThreadPorts,
+} from "./messages.js";
 
 /** The properties of a cluster that never change. */
 export interface ClusterDescription
@@ -43,7 +53,9 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
     return fault.id;
   };
   const operations: Readonly<Record<string, ThreadOperation>> = {
-    ...Object.fromEntries(FORWARDED_METHODS.map((name): [string, ThreadOperation] => [name, ({ cluster }, ...given) => Reflect.apply(cluster[name], undefined, given)])),
+    ...Object.fromEntries(
+      FORWARDED_METHODS.map((name): [string, ThreadOperation] => [name, ({ cluster }, ...given) => Reflect.apply(cluster[name], undefined, given)]),
+    ),
     // without the path of its file, which the main thread writes because this thread's files are removed with it
     user({ cluster }, options: UserOptions) {
       const { name, groups, expires, cert, key, kubeconfig } = cluster.user(options);

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { validateOptionsStrictly } from "../options/validate.js";
-import { kubeconfigDestinations, forgetKubeconfig, writeKubeconfig } from "../../client/kubeconfig/index.js";
+import { kubeconfigDestinations } from "../identity/kubeconfig-file.js";
+import { forgetKubeconfig, writeKubeconfig } from "../../client/kubeconfig/index.js";
 import type { ClusterOptions, DnsSettings } from "../options/index.js";
 import { createThreadClusterProxy, type ThreadCluster } from "./cluster.js";
 import type { ClusterDescription } from "./host.js";

@@ -3,20 +3,13 @@ import { mkdir, rm } from "node:fs/promises";
 import path from "node:path";
 import { createEtcd } from "../../../storage/etcd/index.js";
 import { generateCertificates } from "../../../server/auth/ca.js";
-import type { ControlPlane } from "../../control-plane.js";
+import type { ControlPlane, EtcdPort } from "../../types.js";
 import { writeFileAtomic } from "../../state/atomic-write.js";
 import { serverNames, urlHost } from "../../identity/certificate-names.js";
 import { listenTcp } from "../../network/tcp-listener.js";
 import type { ShutdownStack } from "../../shutdown-stack.js";
 import { issueClientCertificate } from "../../identity/users.js";
 import { createValueCodec } from "./value-codec.js";
-
-/** The port of etcd's API, and the files that etcdctl needs. */
-export interface EtcdPort {
-  readonly port: number;
-  /** Contains `ca.crt`, `client.crt` and `client.key`, and `env`, which sets etcdctl's variables for them. */
-  readonly folder: string;
-}
 
 /** The content of `env`, which a shell reads. The folder's name is quoted, because it may contain any character. */
 function etcdctlEnvFile(url: string, folder: string): string {

@@ -5,7 +5,7 @@ import { forbiddenStatusError } from "../../../server/auth/forbidden.js";
 import { ApiError, unauthorized } from "../../../server/errors.js";
 import type { RequestAudit } from "../../../server/audit/index.js";
 import type { UserInfo } from "../../../server/pipeline/types.js";
-import type { ControlPlane } from "../../control-plane.js";
+import type { ControlPlane } from "../../types.js";
 
 /** A gRPC call, as the equivalent HTTP request. */
 interface ControlRequest {

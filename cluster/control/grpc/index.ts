@@ -8,8 +8,7 @@ import { CONTROL_COMMENTS } from "../../../api/grpc/generated/control-comments.j
 import { Control } from "../../../api/grpc/generated/mockube/v1/control_pb.js";
 import { type GrpcFields, inJson, type GrpcJson, type JsonMethod } from "../../../api/grpc/json.js";
 import { takeGrpc } from "../../../api/grpc/server.js";
-import type { ControlPlane } from "../../control-plane.js";
-import { getControlRoutes } from "../index.js";
+import type { ControlPlane } from "../../types.js";
 import { runAuthorized } from "./authorize.js";
 import { toGrpcError } from "./errors.js";
 import { METHODS, type ControlMethod, toRequestMessage } from "./methods.js";
@@ -47,7 +46,7 @@ const createMethodHandler =
     if (route === "POST wait" && !query.has("within") && Number.isFinite(deadline))
       query.set("within", `${Math.max(deadline - Date.now() - BEFORE_DEADLINE_MS, 0)}ms`);
     const asked = { route, query, headers: headers as IncomingHttpHeaders, address };
-    const found = await runAuthorized(plane, asked, () => getControlRoutes(plane)[route](query, Buffer.from(String(fields[body] ?? ""))));
+    const found = await runAuthorized(plane, asked, () => plane.controlRoutes()[route](query, Buffer.from(String(fields[body] ?? ""))));
     return found instanceof Readable ? streamRequestMessages(addAbortSignal(gone, found)) : answer(found);
   };
 

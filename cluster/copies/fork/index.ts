@@ -4,7 +4,7 @@
  * (`cluster/components/start.ts`), and do not repeat what the origin's have said (`goesOn` in their context).
  */
 import type { Server } from "node:http";
-import { type ManualClock, manualClock, systemClock } from "../../../client/clock/clock.js";
+import { type ManualClock, manualClock, systemClock, isManual } from "../../../client/clock/clock.js";
 import type { Clock } from "../../../client/component/types.js";
 import { startCompaction } from "../../../storage/index.js";
 import { createForkAuditLog } from "../../faults/audit.js";
@@ -12,8 +12,9 @@ import { startComponentsAndDns } from "../../components/start.js";
 import { reconcileApiEndpoints } from "../../components/bootstrap.js";
 import { type Cluster, createClusterHandle, adminConnection } from "../../cluster.js";
 import { listenControlGrpc } from "../../control/grpc-listener.js";
-import type { ForkLease } from "../../control/forks.js";
-import { type ControlPlane, createControlPlane, isManual } from "../../control-plane.js";
+import type { ForkLease } from "./types.js";
+import type { ControlPlane } from "../../types.js";
+import { createControlPlane } from "../../control-plane.js";
 import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
 import { removeFolder } from "../../state/temporary/index.js";
 import { createShutdownStack } from "../../shutdown-stack.js";
@@ -40,7 +41,7 @@ export interface Fork {
 
 /** `tenancy`: for a fork that a client makes over HTTP or gRPC. Error: the origin has stopped, or stops meanwhile. */
 export async function createFork(origin: ControlPlane, tenancy?: ForkLease): Promise<Fork> {
-  const { common, childForks: offspring } = origin;
+  const { common, childForks: offspring, createControlRoutes } = origin;
   while (origin.pendingRestore) await origin.pendingRestore;
   if (offspring.isClosed) throw clusterStoppedError();
   const shutdown = createShutdownStack();
@@ -64,7 +65,11 @@ export async function createFork(origin: ControlPlane, tenancy?: ForkLease): Pro
       () => clock.now(),
       () => url,
     );
-  const plane = createControlPlane(common, { store, clock, folder, seed: origin.random.next(), wake, audit, forkLease: tenancy }, shutdown);
+  const plane = createControlPlane(
+    common,
+    { store, clock, folder, seed: origin.random.next(), wake, audit, forkLease: tenancy, createControlRoutes },
+    shutdown,
+  );
   offspring.add(stop);
   shutdown.add(() => offspring.delete(stop));
   const changes = store.watch({ prefix: "", after: store.revision, onEvents: () => void wake() });
@@ -111,7 +116,7 @@ export async function createFork(origin: ControlPlane, tenancy?: ForkLease): Pro
     if (stopping) throw clusterStoppedError();
     // if the origin has unfinished work, the fork has the same
     if (origin.context.activity.busy) void wake();
-    return { server, cluster: createClusterHandle(plane, { port, dnsPort, made: false, context: undefined, stop }) };
+    return { server, cluster: createClusterHandle(plane, { port, dnsPort, made: false, context: undefined, stop, forkCluster }) };
   } catch (error) {
     await stop();
     throw error;

@@ -1,7 +1,7 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import { routeForkRequests } from "../../control/fork-paths.js";
-import type { ControlPlane } from "../../control-plane.js";
+import type { ControlPlane } from "../../types.js";
 import { httpServerOptions } from "../../http-server.js";
 import { isSkipping } from "../../time/skipping/clock.js";
 import { listenTcp } from "../../network/tcp-listener.js";

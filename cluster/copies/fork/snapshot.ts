@@ -1,21 +1,8 @@
 /** Takes snapshots of a cluster. `cluster/copies/snapshots/restore.ts` restores them. */
-import type { Kind } from "../../../api/kinds/kind.js";
-import type { Store } from "../../../storage/index.js";
-import type { ControlPlane } from "../../control-plane.js";
+import type { ControlPlane } from "../../types.js";
 import { removeFolder } from "../../state/temporary/index.js";
 import { copyPodDataToTemp } from "./folder.js";
-
-/** The state of a cluster at one moment. It lives as long as the cluster, and needs almost no memory. */
-export interface Snapshot {
-  readonly revision: number;
-}
-
-export interface SnapshotContent extends Snapshot {
-  readonly store: Store;
-  readonly folder: string;
-  readonly kinds: readonly Kind[];
-  end(): Promise<void>;
-}
+import type { Snapshot, SnapshotContent } from "../snapshots/types.js";
 
 /** Takes a snapshot in this turn of the event loop. It stays until `end` is called. */
 export function takeSnapshot({ store: origin, folder: from, server, pods }: ControlPlane): SnapshotContent {

@@ -4,17 +4,11 @@ import path from "node:path";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
 import { serveDefinitions } from "../../../server/definitions.js";
 import { bareError } from "../../../server/errors.js";
-import { type OpenedStore, openStore, type Store } from "../../../storage/index.js";
-import type { ControlPlane } from "../../control-plane.js";
+import { openStore, type Store } from "../../../storage/index.js";
+import type { ControlPlane } from "../../types.js";
 import { syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
 import { copyPodData } from "../fork/folder.js";
-import type { SnapshotSummary, SnapshotRepository } from "./index.js";
-
-/** The snapshots of a cluster on disk. */
-export interface SnapshotsFolder {
-  readonly folder: string;
-  readonly store: OpenedStore;
-}
+import type { SnapshotSummary, SnapshotRepository, SnapshotsFolder } from "./types.js";
 
 /** The prefix of incomplete folders, which no snapshot's name can have. */
 const PARTIAL = ".partial-";

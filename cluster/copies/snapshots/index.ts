@@ -1,30 +1,12 @@
 /** Snapshots with names, which can be restored later. */
 import { isDNS1123Label } from "../../../api/machinery/names.js";
 import { alreadyExists, badRequest, notFound } from "../../../server/errors.js";
-import type { ControlPlane } from "../../control-plane.js";
-import type { SnapshotContent } from "../fork/snapshot.js";
+import type { ControlPlane } from "../../types.js";
+import type { SnapshotSummary } from "./types.js";
 import { createLimiter } from "../../../client/limiter.js";
 import { createDiskSnapshots } from "./disk.js";
 import { createMemorySnapshots } from "./memory.js";
 import { restore } from "./restore.js";
-
-/** The description of a snapshot. */
-export interface SnapshotSummary {
-  readonly name: string;
-  readonly revision: number;
-  /** RFC 3339, by the machine's clock. */
-  readonly created: string;
-}
-
-/** The place where snapshots are kept. Calls run one after the other. */
-export interface SnapshotRepository {
-  list(): Promise<readonly SnapshotSummary[]>;
-  /** Saves a snapshot completely or not at all. */
-  put(summary: SnapshotSummary): Promise<void>;
-  /** Opens a snapshot for `restore`. Ending it does not delete the snapshot. */
-  open(summary: SnapshotSummary): Promise<SnapshotContent>;
-  remove(summary: SnapshotSummary): Promise<void>;
-}
 
 /** Errors: ApiErrors. */
 export interface Snapshots {

@@ -1,7 +1,8 @@
 import { bareError } from "../../../server/errors.js";
-import { type ControlPlane, startComponents } from "../../control-plane.js";
+import type { ControlPlane } from "../../types.js";
+import { startComponents } from "../../components/start.js";
 import { clusterStoppedError } from "../fork/child-forks.js";
-import type { Snapshot, SnapshotContent } from "../fork/snapshot.js";
+import type { Snapshot, SnapshotContent } from "./types.js";
 import { createDeferred } from "../../components/deferred.js";
 import { diffObjects } from "./objects.js";
 import { removeStaging, rollBackFiles, type StagedFiles, stageFiles } from "./staging.js";

@@ -4,7 +4,7 @@ import { createServer as createSecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { routeUpgrades } from "../../../server/http/upgrade.js";
-import type { ControlPlane } from "../../control-plane.js";
+import type { ControlPlane } from "../../types.js";
 import type { ShutdownStack } from "../../shutdown-stack.js";
 import { createEndpointResolver } from "./endpoints.js";
 import { createGateway } from "./proxy.js";
@@ -12,15 +12,7 @@ import { matchHost } from "./match.js";
 import { watchIngresses, ensureIngressClass, startIngressStatusUpdater } from "./status.js";
 import { type IngressHost, buildRoutingTable } from "./table.js";
 import { SECRETS } from "../../../client/api.js";
-
-export interface IngressSettings {
-  /** The port for HTTP; 0: any free port. */
-  readonly port: number;
-  /** The port for HTTPS, with the certificates that Ingresses name. Absent: no HTTPS. */
-  readonly tlsPort?: number;
-}
-
-export type IngressPorts = Required<Pick<IngressSettings, "port">> & Pick<IngressSettings, "tlsPort">;
+import type { IngressSettings, IngressPorts } from "./types.js";
 
 /** Only for clients on this machine, even if the API server listens on other addresses. */
 const HOST = "127.0.0.1";

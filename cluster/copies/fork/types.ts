@@ -1,0 +1,35 @@
+/** Forks that clients make through the control API. */
+import type { Server } from "node:http";
+
+/** A fork to which the cluster forwards requests. */
+export interface ForkHandle {
+  server(): Promise<Server>;
+  /** Keeps the fork alive until the returned function is called. */
+  hold(): () => void;
+}
+
+/** The response to `POST /mockube/forks`. */
+export interface ForkInfo {
+  readonly id: string;
+  readonly url: string;
+  readonly token: string;
+  /** The certificate authority in PEM. */
+  readonly ca: string;
+  readonly kubeconfig: string;
+  /** The address of DNS, such as `127.0.0.1:10053`; absent if the cluster has no DNS. */
+  readonly dns?: string;
+  /** The address of the control API over gRPC; absent if the cluster was started without it. */
+  readonly control?: string;
+}
+
+/** What the cluster keeps about a fork. */
+export interface LeasedFork extends ForkHandle {
+  readonly info: ForkInfo;
+  end(): Promise<void>;
+}
+
+/** What a fork gets from the cluster it was made of, if a client made it over HTTP or gRPC. */
+export interface ForkLease extends Pick<ForkHandle, "hold"> {
+  /** The number of forks of the same cluster, including forks of forks. */
+  readonly family: { size: number };
+}

@@ -1,0 +1,38 @@
+import type { Kind } from "../../../api/kinds/kind.js";
+import type { OpenedStore, Store } from "../../../storage/index.js";
+
+/** The state of a cluster at one moment. It lives as long as the cluster, and needs almost no memory. */
+export interface Snapshot {
+  readonly revision: number;
+}
+
+export interface SnapshotContent extends Snapshot {
+  readonly store: Store;
+  readonly folder: string;
+  readonly kinds: readonly Kind[];
+  end(): Promise<void>;
+}
+
+/** The description of a snapshot. */
+export interface SnapshotSummary {
+  readonly name: string;
+  readonly revision: number;
+  /** RFC 3339, by the machine's clock. */
+  readonly created: string;
+}
+
+/** The place where snapshots are kept. Calls run one after the other. */
+export interface SnapshotRepository {
+  list(): Promise<readonly SnapshotSummary[]>;
+  /** Saves a snapshot completely or not at all. */
+  put(summary: SnapshotSummary): Promise<void>;
+  /** Opens a snapshot for `restore`. Ending it does not delete the snapshot. */
+  open(summary: SnapshotSummary): Promise<SnapshotContent>;
+  remove(summary: SnapshotSummary): Promise<void>;
+}
+
+/** The snapshots of a cluster on disk. */
+export interface SnapshotsFolder {
+  readonly folder: string;
+  readonly store: OpenedStore;
+}

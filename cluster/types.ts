@@ -1,0 +1,119 @@
+/** The state of a running cluster, which all parts of this folder work on. `control-plane.ts` creates it. */
+import type { Client, Informers } from "../client/index.js";
+import type { Clock, ControllerContext } from "../client/component/types.js";
+import type { DnsResponder } from "../dns/index.js";
+import type { ApiServer } from "../server/apiserver.js";
+import type { AuditBroadcaster, AuditSink } from "../server/audit/index.js";
+import type { ServiceAccountTokens } from "../server/auth/serviceaccounts/index.js";
+import type { ControlRoutes } from "../server/http/control.js";
+import type { Store } from "../storage/index.js";
+import type { SharedClusterConfig } from "./shared-config.js";
+import type { LeasedFork, ForkLease } from "./copies/fork/types.js";
+import type { ClusterFaults } from "./faults/index.js";
+import type { ChildForks } from "./copies/fork/child-forks.js";
+import type { IngressPorts } from "./network/ingress/types.js";
+import type { InProcessListener } from "./network/pod-network.js";
+import type { SimulatedPods } from "./components/simulated-pods.js";
+import type { Random } from "./components/random.js";
+import type { RecordedRequests } from "./faults/request-recorder.js";
+import type { SnapshotsFolder } from "./copies/snapshots/types.js";
+import type { ManualTime } from "./time/settle.js";
+import type { Limiter } from "../client/limiter.js";
+import type { ShutdownStack } from "./shutdown-stack.js";
+import type { UserCredential, UserOptions } from "./identity/users.js";
+import type { Why } from "./calls/why.js";
+import type { DeferredInitialSync } from "../client/deferred-initial-sync.js";
+
+/** What a copy starts with. */
+export interface ControlPlaneOptions {
+  readonly store: Store;
+  readonly clock: Clock;
+  /** Called with the new time when a manual clock was moved. */
+  readonly onMoved?: (now: number) => Promise<void>;
+  /** The folder for volumes, logs and the disks of nodes. */
+  readonly folder: string;
+  /** The seed of all random choices. */
+  readonly seed: number;
+  /** Starts the components that act on objects, if they have not started; resolves when they have. */
+  wake?(): Promise<void>;
+  /** Only if the components start late because the cluster is large. Such a cluster may never be idle. */
+  readonly late?: Pick<DeferredStart, "old" | "acts"> | undefined;
+  /** Resolves when a new server is ready; Events wait for that. */
+  readonly begun?: Promise<void>;
+  readonly audit?: AuditSink;
+  /** The folder of named snapshots; undefined if they live only as long as the cluster. */
+  readonly snapshots?: SnapshotsFolder;
+  /** Only for a fork that a client made over HTTP or gRPC. */
+  readonly forkLease?: ForkLease;
+  /** Passed in, because the control API creates forks, which serve a control API of their own. */
+  readonly createControlRoutes: (plane: ControlPlane) => ControlRoutes;
+}
+
+export interface ControlPlane extends ControlPlaneOptions {
+  readonly common: SharedClusterConfig;
+  readonly random: Random;
+  readonly server: ApiServer;
+  readonly tokens: ServiceAccountTokens;
+  /** Receives all requests. */
+  readonly auditBroadcaster: AuditBroadcaster;
+  /** Receives the requests of clients, without those of the cluster's own controllers. */
+  readonly externalAudit: AuditBroadcaster;
+  readonly requests: RecordedRequests;
+  readonly faults: ClusterFaults;
+  readonly client: Client;
+  /** The client behind the calls of a test, such as `cluster.get`. */
+  readonly libraryClient: Client;
+  readonly informers: Informers;
+  /** What controllers get when they start. */
+  readonly context: ControllerContext;
+  /** Undefined if the clock cannot be moved by hand. */
+  readonly time: ManualTime | undefined;
+  readonly why: Why;
+  readonly volumesDir: string;
+  /** Undefined if nodes are not simulated. */
+  readonly pods: SimulatedPods | undefined;
+  /** Where pods reach the API server; undefined until it listens. */
+  apiListener: InProcessListener | undefined;
+  /** Undefined if DNS is off or has not started. */
+  dns: DnsResponder | undefined;
+  /** All its forks. */
+  readonly childForks: ChildForks;
+  /** The forks that clients made over HTTP or gRPC, by id. */
+  readonly forks: Map<string, LeasedFork>;
+  /** The routes of the control API, shared by HTTP and gRPC. They are created on first use. */
+  controlRoutes(): ControlRoutes;
+  /** The port of the control API over gRPC, if it is on. */
+  controlPort: number | undefined;
+  /** The port of etcd's API, if it is on. */
+  etcd: EtcdPort | undefined;
+  /** The ports for Ingresses, if they are on. */
+  ingress: IngressPorts | undefined;
+  /** Stops the controllers and the kubelets; undefined before they start. */
+  componentShutdown: ShutdownStack | undefined;
+  /** Lets one restore of a snapshot wait for the other. */
+  readonly restoreLock: Limiter;
+  /** Set while a restore has replaced the files but not yet the objects. Forks and snapshots wait for it. */
+  pendingRestore?: Promise<void> | undefined;
+  /** Why the controllers and the kubelets are stopped for good. The cluster is not ready then. */
+  halted?: Error;
+  /** Stops everything. */
+  readonly shutdown: ShutdownStack;
+  user(userOptions: UserOptions): UserCredential;
+}
+
+export interface DeferredStart {
+  readonly old: DeferredInitialSync;
+  /** Starts the components, one after the other, in later turns of the event loop. */
+  start(plane: ControlPlane): void;
+  /** Resolves when the components take new work, or when the cluster stops before. */
+  acts(): Promise<void>;
+  /** Resolves when all components run and were told of all objects, or when the cluster stops before. */
+  started(): Promise<void>;
+}
+
+/** The port of etcd's API, and the files that etcdctl needs. */
+export interface EtcdPort {
+  readonly port: number;
+  /** Contains `ca.crt`, `client.crt` and `client.key`, and `env`, which sets etcdctl's variables for them. */
+  readonly folder: string;
+}
