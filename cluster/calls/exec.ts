@@ -3,7 +3,7 @@ import { badRequest } from "../../server/errors.js";
 import { isRunning } from "../../server/streams/containers.js";
 import { collectOutput } from "../../server/streams/output.js";
 import { validateCallOptions, type OptionRule } from "../options/rules.js";
-import { createDeferred } from "../components/deferred.js";
+import { createDeferred } from "../deferred.js";
 import { findContainer } from "./container.js";
 import { CONTAINER_RULE, NAMESPACE_RULES } from "./options.js";
 import type { CallContext } from "./context.js";

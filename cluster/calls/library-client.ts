@@ -2,9 +2,9 @@ import type { Client } from "../../client/index.js";
 import type { AuditBroadcaster } from "../../server/audit/index.js";
 import { ADMIN } from "../../server/auth/tokens.js";
 import type { RequestFaults } from "../../server/faults/requests.js";
-import { auditedClient } from "../faults/audited-client.js";
+import { auditedClient } from "../audit/audited-client.js";
 import { faultInjectingClient } from "../faults/fault-injecting-client.js";
-import type { RequestRecordingOptions } from "../faults/request-recorder.js";
+import type { RequestRecordingOptions } from "../audit/request-recorder.js";
 
 const AGENT = "mockube";
 

@@ -9,7 +9,7 @@ import { decodeEntry } from "../../server/pipeline/objects.js";
 import type { Store } from "../../storage/index.js";
 import { componentStartSteps } from "./start.js";
 import type { ControlPlane, DeferredStart } from "../types.js";
-import { createDeferred } from "./deferred.js";
+import { createDeferred } from "../deferred.js";
 import type { ShutdownStack } from "../shutdown-stack.js";
 
 /** Up to this many pods, a start takes a few seconds, and waits until the controllers have looked at all. */

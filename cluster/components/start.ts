@@ -8,7 +8,7 @@ import type { Controller, RunningController } from "../../client/component/types
 import { startDns } from "../../dns/index.js";
 import { signRequest } from "../../server/auth/sign.js";
 import { apiServerControllers, createControllers } from "./controllers.js";
-import { seededRandom } from "./random.js";
+import { seededRandom } from "../random.js";
 
 /** DNS has its own random numbers, so that the number of queries does not change the names of pods. */
 const DNS_SEED = 0x646e73;

@@ -4,7 +4,7 @@ import { type AuditBroadcaster, type AuditPolicy, createAuditSink, FORMATS } fro
 import { badRequest } from "../../server/errors.js";
 import { type RequestSelection, SELECTION } from "../../server/faults/selection.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import { type RecordedRequests, createRequestFilter } from "../faults/request-recorder.js";
+import { type RecordedRequests, createRequestFilter } from "../audit/request-recorder.js";
 
 /** The most that a client may leave unread. */
 const MAX_UNREAD_BYTES = 64 * 1024 * 1024;

@@ -5,9 +5,9 @@ import type { Images, NodePool, Pace } from "../../kubelet/index.js";
 import type { Programs } from "../../containers/own/types.js";
 import type { AdmissionSettings } from "../../server/pipeline/admission/plugin-flags.js";
 import type { UserInfo } from "../../server/pipeline/types.js";
-import type { AuditSettings } from "../faults/audit.js";
+import type { AuditSettings } from "../audit/log.js";
 import type { IngressSettings } from "../network/ingress/types.js";
-import type { RequestRecordingOptions } from "../faults/request-recorder.js";
+import type { RequestRecordingOptions } from "../audit/request-recorder.js";
 import type { ServiceAccountOptions } from "../identity/service-accounts.js";
 
 /** The names of kube-apiserver's authorization modes. */

@@ -10,10 +10,10 @@ import { didYouMean } from "../../api/kinds/nearest.js";
 import { findRelease, KUBERNETES_VERSIONS } from "../../api/kinds/releases/index.js";
 import { FORMATS } from "../../server/audit/event.js";
 import { PLUGINS, unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
-import type { AuditSettings } from "../faults/audit.js";
+import type { AuditSettings } from "../audit/log.js";
 import { validateNodePools } from "./node-pools.js";
 import { AUTHORIZATION_MODES, type ClusterOptions, type DnsSettings, ENVIRONMENTS, IMAGE_MODES, PACES, WEBHOOKS_MODES } from "./index.js";
-import type { RequestRecordingOptions } from "../faults/request-recorder.js";
+import type { RequestRecordingOptions } from "../audit/request-recorder.js";
 import {
   findOptionProblems,
   flag,

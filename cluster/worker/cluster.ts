@@ -10,7 +10,7 @@ import type { Fault, FaultOptions, NodeFault } from "../faults/index.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
 import type { Snapshot } from "../copies/snapshots/types.js";
 import { kubeconfigFileGetter } from "../identity/kubeconfig-file.js";
-import type { RecordedRequests } from "../faults/request-recorder.js";
+import type { RecordedRequests } from "../audit/request-recorder.js";
 import { assertNoOptions } from "../options/rules.js";
 import type { ManualTime } from "../time/settle.js";
 import type { ClusterDescription } from "./host.js";

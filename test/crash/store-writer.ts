@@ -1,7 +1,7 @@
 import { writeSync } from "node:fs";
 import { openStore, StorageError } from "../../storage/index.js";
 import { driverCalled } from "../storage/drivers.js";
-import { openFolding } from "../storage/folding.js";
+import { openFolding } from "../storage/sqlite/folding.js";
 
 // Writes to the store named on the command line until it is killed, and says on stdout what has been answered, one line each.
 const [file, name, driver, way] = process.argv.slice(2);

@@ -1,6 +1,6 @@
 import * as other from "dns-packet";
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../cluster/components/random.js";
+import { seededRandom } from "../../cluster/random.js";
 import { readMessage } from "../../dns/wire/read.js";
 import { encode } from "../../dns/wire/write.js";
 import { longRun } from "../support/long.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../cluster/components/random.js";
+import { seededRandom } from "../../cluster/random.js";
 import { StoredEntry } from "../../storage/entry.js";
 import { KeyIndex } from "../../storage/key-index.js";
 import { DiskEntries } from "../../storage/sqlite/disk-entries.js";

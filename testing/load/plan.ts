@@ -1,5 +1,5 @@
 /** Decides which object is created, scaled, updated or deleted, and when. Pure: the same description gives the same steps. */
-import { type Random, seededRandom } from "../../cluster/components/random.js";
+import { type Random, seededRandom } from "../../cluster/random.js";
 import type { LoadDescription, LoadObjects } from "./description.js";
 import { momentsOf } from "./rate.js";
 import { between } from "./template.js";

@@ -1,5 +1,5 @@
 /** Fills the placeholders of a template: `{{index}}`, `{{1..5}}` for a whole number, and `{{small|large}}` for one of several words. Pure. */
-import type { Random } from "../../cluster/components/random.js";
+import type { Random } from "../../cluster/random.js";
 
 /** A value of a template, ready to be filled again and again. */
 export type Filler = (index: number, random: Random) => unknown;

@@ -7,7 +7,7 @@ import type { Server } from "node:http";
 import { type ManualClock, manualClock, systemClock, isManual } from "../../../client/clock/clock.js";
 import type { Clock } from "../../../client/component/types.js";
 import { startCompaction } from "../../../storage/index.js";
-import { createForkAuditLog } from "../../faults/audit.js";
+import { createForkAuditLog } from "../../audit/log.js";
 import { startComponentsAndDns } from "../../components/start.js";
 import { reconcileApiEndpoints } from "../../components/bootstrap.js";
 import { type Cluster, createClusterHandle, adminConnection } from "../../cluster.js";

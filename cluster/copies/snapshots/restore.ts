@@ -3,7 +3,7 @@ import type { ControlPlane } from "../../types.js";
 import { startComponents } from "../../components/start.js";
 import { clusterStoppedError } from "../fork/child-forks.js";
 import type { Snapshot, SnapshotContent } from "./types.js";
-import { createDeferred } from "../../components/deferred.js";
+import { createDeferred } from "../../deferred.js";
 import { diffObjects } from "./objects.js";
 import { removeStaging, rollBackFiles, type StagedFiles, stageFiles } from "./staging.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../cluster/components/random.js";
+import { seededRandom } from "../../../cluster/random.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { KINDS } from "../../../api/kinds/registry.js";

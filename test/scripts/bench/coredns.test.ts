@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { compareWithCoreDns } from "../../../scripts/bench/beside/coredns.js";
 import { namesOf } from "../../../scripts/bench/beside/names.js";
-import { seededRandom } from "../../../cluster/components/random.js";
+import { seededRandom } from "../../../cluster/random.js";
 
 describe("bench: a CoreDNS on mockube's API", () => {
   it("is asked what the same random numbers say, of services of all kinds", () => {

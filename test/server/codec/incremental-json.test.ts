@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../cluster/components/random.js";
+import { seededRandom } from "../../../cluster/random.js";
 import { IncrementalJsonParser } from "../../../server/codec/incremental-json.js";
 
 const pod = (i: number) => ({

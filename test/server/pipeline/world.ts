@@ -1,6 +1,6 @@
 /** One cluster's pipeline over a store in memory: no wire, no controllers, time under control. */
 import { cloneJson } from "../../../api/machinery/exact.js";
-import { seededRandom, randomUuid } from "../../../cluster/components/random.js";
+import { seededRandom, randomUuid } from "../../../cluster/random.js";
 import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";

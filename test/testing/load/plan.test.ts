@@ -6,7 +6,7 @@ import { describeLoad, readDescription } from "../../../testing/load/description
 import { type LoadStep, planLoad, spread } from "../../../testing/load/plan.js";
 import { type LoadRate, momentsOf } from "../../../testing/load/rate.js";
 import { compileTemplate } from "../../../testing/load/template.js";
-import { seededRandom } from "../../../cluster/components/random.js";
+import { seededRandom } from "../../../cluster/random.js";
 
 const AT = { folder: "/", name: "Shop 2" };
 const DEPLOYMENT = { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web" }, spec: { replicas: "{{2..6}}" } };

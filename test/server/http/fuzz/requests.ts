@@ -1,5 +1,5 @@
 /** Requests that no client would send, drawn from a seed: the same seed gives the same requests. */
-import { seededRandom } from "../../../../cluster/components/random.js";
+import { seededRandom } from "../../../../cluster/random.js";
 import { apiVersionOf } from "../../../../api/kinds/kind.js";
 import { builtIn } from "../../../../api/kinds/schema/schema.js";
 import { decodeValue } from "../../../../server/codec/decode.js";

@@ -1,0 +1,117 @@
+import type { Client, ResourceClient, ResourceRef, WriteOptions } from "./client.js";
+import type { KubeObject } from "../api/kinds/object.js";
+
+/** The user and the resource of a call. */
+export interface ClientScope {
+  readonly ref: ResourceRef;
+  readonly user: string;
+  readonly agent: string;
+}
+
+/** A call, described as the equivalent HTTP request. */
+export interface ClientCall {
+  readonly verb: string;
+  readonly namespace: string;
+  readonly name?: string;
+  readonly subresource?: string;
+  readonly body?: unknown;
+  /**
+   * The object that was written, once `run` has resolved, for writes whose object is made in the commit. Undefined: nothing changed, and an HTTP client would
+   * have sent no write.
+   */
+  written?(): unknown;
+}
+
+/** Makes the call, with additional options if it is a write. */
+export type CallRunner<R> = (more?: WriteOptions) => Promise<R>;
+
+/** A function around each call. Whether it is active is checked at each call. */
+export interface ClientInterceptor {
+  readonly isIdle: boolean;
+  intercept<R>(scope: ClientScope, call: ClientCall, run: CallRunner<R>): Promise<R>;
+}
+
+/** A client in this process whose calls all go through a wrapper. */
+export function interceptClient(inner: Client, wrapper: ClientInterceptor, user: string, agent: string): Client {
+  return {
+    as: (nextUser, nextAgent) => interceptClient(inner.as(nextUser, nextAgent), wrapper, nextUser, nextAgent),
+    resource: <T extends KubeObject>(ref: ResourceRef) => new InterceptedResourceClient<T>(inner.resource<T>(ref), wrapper, { ref, user, agent }),
+  };
+}
+
+const describeWrite = (verb: string, namespace: string, body: KubeObject, subresource?: string): ClientCall => ({
+  verb,
+  namespace,
+  name: body.metadata.name,
+  subresource,
+  body,
+});
+
+/** A class, because a cluster makes hundreds of these when it starts. */
+class InterceptedResourceClient<T extends KubeObject> implements ResourceClient<T> {
+  constructor(
+    private readonly inner: ResourceClient<T>,
+    private readonly wrapper: ClientInterceptor,
+    private readonly scope: ClientScope,
+  ) {}
+
+  private invoke<R>(call: ClientCall, run: CallRunner<R>): Promise<R> {
+    return this.wrapper.isIdle ? run() : this.wrapper.intercept(this.scope, call, run);
+  }
+
+  get(namespace: string, name: string): Promise<T> {
+    return this.invoke({ verb: "get", namespace, name }, () => this.inner.get(namespace, name));
+  }
+
+  list(...args: Parameters<ResourceClient<T>["list"]>): ReturnType<ResourceClient<T>["list"]> {
+    return this.invoke({ verb: "list", namespace: args[0] }, () => this.inner.list(...args));
+  }
+
+  create(...args: Parameters<ResourceClient<T>["create"]>): Promise<T> {
+    return this.invoke(describeWrite("create", args[0], args[1]), (more) => this.inner.create(args[0], args[1], { ...args[2], ...more }));
+  }
+
+  update(...args: Parameters<ResourceClient<T>["update"]>): Promise<T> {
+    return this.invoke(describeWrite("update", args[0], args[1]), (more) => this.inner.update(args[0], args[1], { ...args[2], ...more }));
+  }
+
+  updateStatus(...args: Parameters<ResourceClient<T>["updateStatus"]>): Promise<T> {
+    return this.invoke(describeWrite("update", args[0], args[1], "status"), (more) => this.inner.updateStatus(args[0], args[1], { ...args[2], ...more }));
+  }
+
+  modify(...[namespace, name, change, options]: Parameters<ResourceClient<T>["modify"]>): Promise<T> {
+    if (this.wrapper.isIdle) return this.inner.modify(namespace, name, change, options);
+    let written: T | undefined;
+    const changed = (current: T): T | undefined => {
+      const next = change(current);
+      written = next === current ? undefined : next;
+      return next;
+    };
+    const call = { verb: "update", namespace, name, subresource: options?.subresource, written: () => written };
+    return this.wrapper.intercept(this.scope, call, (more) => this.inner.modify(namespace, name, changed, { ...options, ...more }));
+  }
+
+  patch(...args: Parameters<ResourceClient<T>["patch"]>): Promise<T> {
+    const [namespace, name, type, body, options] = args;
+    const call = { verb: "patch", namespace, name, subresource: options?.subresource, body };
+    return this.invoke(call, (more) => this.inner.patch(namespace, name, type, body, { ...options, ...more }));
+  }
+
+  delete(...args: Parameters<ResourceClient<T>["delete"]>): Promise<void> {
+    return this.invoke({ verb: "delete", namespace: args[0], name: args[1] }, (more) => this.inner.delete(args[0], args[1], { ...args[2], ...more }));
+  }
+
+  getScale(namespace: string, name: string): Promise<KubeObject> {
+    return this.invoke({ verb: "get", namespace, name, subresource: "scale" }, () => this.inner.getScale(namespace, name));
+  }
+
+  updateScale(...args: Parameters<ResourceClient<T>["updateScale"]>): Promise<KubeObject> {
+    return this.invoke(describeWrite("update", args[0], args[1], "scale"), (more) => this.inner.updateScale(args[0], args[1], { ...args[2], ...more }));
+  }
+
+  createSubresource(...args: Parameters<ResourceClient<T>["createSubresource"]>): Promise<KubeObject> {
+    const [namespace, name, subresource, body, options] = args;
+    const call = { verb: "create", namespace, name, subresource, body };
+    return this.invoke(call, (more) => this.inner.createSubresource(namespace, name, subresource, body, { ...options, ...more }));
+  }
+}

@@ -1,0 +1,23 @@
+/** Takes snapshots of a cluster. `cluster/copies/snapshots/restore.ts` restores them. */
+import type { ControlPlane } from "../../types.js";
+import { removeFolder } from "../../state/temporary/index.js";
+import { copyPodDataToTemp } from "../fork/folder.js";
+import type { Snapshot, SnapshotContent } from "./types.js";
+
+/** Takes a snapshot in this turn of the event loop. It stays until `end` is called. */
+export function takeSnapshot({ store: origin, folder: from, server, pods }: ControlPlane): SnapshotContent {
+  pods?.flushLogs();
+  const [store, folder] = [origin.fork(), copyPodDataToTemp(from)];
+  const end = async (): Promise<void> => {
+    await store.close();
+    await removeFolder(folder);
+  };
+  return { revision: store.revision, store, folder, kinds: server.services.kinds.stored, end };
+}
+
+export async function snapshotCluster(plane: ControlPlane): Promise<Snapshot> {
+  while (plane.pendingRestore) await plane.pendingRestore;
+  const kept = takeSnapshot(plane);
+  plane.shutdown.add(kept.end);
+  return kept;
+}

@@ -1,0 +1,79 @@
+import { describe, expect, it } from "vitest";
+import { deploymentController } from "../../controllers/deployment/index.js";
+import { getTolerationTime } from "../../controllers/node/eviction-plan.js";
+import { compareInt64, milliseconds, parseInt64, successor } from "../../api/machinery/int64.js";
+import { until, wire } from "../support/cluster.js";
+import { live } from "./support/live.js";
+
+const MAX = 9223372036854775807n;
+
+describe("integers of 64 bits in controllers", () => {
+  it("counts on where doubles stop", () => {
+    expect([1, 2 ** 53 - 1, 9007199254740993n, MAX].map(successor)).toEqual([2, 9007199254740992n, 9007199254740994n, -MAX - 1n]);
+    expect(["1", "+7", "-0", "9007199254740993", String(MAX), "9223372036854775808", "1.0", ""].map(parseInt64)).toEqual([
+      1,
+      7,
+      0,
+      9007199254740993n,
+      MAX,
+      undefined,
+      undefined,
+      undefined,
+    ]);
+    expect([3, MAX, 1, 9007199254740993n].sort(compareInt64)).toEqual([1, 3, 9007199254740993n, MAX]);
+  });
+
+  it("seconds are durations, as in Go: the highest wraps around to a negative one", () => {
+    expect([30, 9223372036, MAX].map(milliseconds)).toEqual([30_000, 9_223_372_036_000, -1000]);
+    const pod = (tolerationSeconds: unknown) => ({ metadata: {}, spec: { tolerations: [{ operator: "Exists", tolerationSeconds }] } });
+    const stay = (seconds: unknown) => getTolerationTime(pod(seconds), [{ key: "k", effect: "NoExecute" }]);
+    expect([30, 0, -1, MAX].map(stay)).toEqual([30_000, 0, 0, undefined]);
+  });
+
+  it("the revision of a Deployment goes on after 3546343826724305832", async () => {
+    const w = await live(deploymentController);
+    const REVISION = "deployment.kubernetes.io/revision";
+    const template = { metadata: { labels: { app: "d" } }, spec: { containers: [{ name: "c", image: "i:1" }] } };
+    await w.create("deployments/d", { spec: { selector: { matchLabels: { app: "d" } }, template } });
+    await w.settle();
+    const [first] = w.services.store.list("/registry/replicasets/").entries;
+    const set = `replicasets/${first.key.split("/").at(-1)}`;
+    await w.patch(set, { metadata: { annotations: { [REVISION]: "3546343826724305832" } } });
+    await w.patch("deployments/d", { spec: { template: { spec: { containers: [{ name: "c", image: "i:2" }] } } } });
+    await w.settle();
+    expect(w.get("deployments/d").metadata.annotations?.[REVISION]).toBe("3546343826724305833");
+    w.stop();
+  });
+
+  it("a pod with the longest grace runs, and can be deleted", async () => {
+    const w = await wire({ pace: "instant" });
+    const pods = w.cluster.client.resource({ group: "", version: "v1", resource: "pods" });
+    const spec = {
+      terminationGracePeriodSeconds: MAX,
+      tolerations: [{ key: "a", effect: "NoExecute", operator: "Exists", tolerationSeconds: MAX }],
+      containers: [{ name: "c", image: "nginx", lifecycle: { preStop: { sleep: { seconds: 9007199254740993n } } } }],
+    };
+    await pods.create("default", { metadata: { name: "p" }, spec });
+    await until(
+      () => pods.get("default", "p"),
+      (pod) => pod.status?.phase === "Running",
+    );
+    await pods.delete("default", "p");
+    expect((await pods.get("default", "p")).metadata.deletionGracePeriodSeconds).toBe(MAX);
+    await pods.delete("default", "p", { gracePeriodSeconds: 0 });
+    // the scheduler looks whether a waiting pod has become more tolerant
+    const nodes = w.cluster.client.resource({ group: "", version: "v1", resource: "nodes" });
+    const taints = [{ key: "t", effect: "NoSchedule" }];
+    for (const { metadata } of (await nodes.list("")).items)
+      await nodes.modify("", metadata.name ?? "", (node) => ({ ...node, spec: { ...node.spec, taints } }));
+    await pods.create("default", { metadata: { name: "waits" }, spec });
+    await until(
+      () => pods.get("default", "waits"),
+      (pod) => pod.status?.conditions?.[0]?.reason === "Unschedulable",
+    );
+    const more = { ...spec.tolerations[0], key: "b" };
+    await pods.modify("default", "waits", (pod) => ({ ...pod, spec: { ...pod.spec, tolerations: [...pod.spec.tolerations, more] } }));
+    expect((await pods.get("default", "waits")).spec.tolerations.at(-1)).toMatchObject({ key: "b", tolerationSeconds: MAX });
+    await w.stop();
+  });
+});

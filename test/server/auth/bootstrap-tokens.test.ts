@@ -1,0 +1,44 @@
+import { describe, expect, it } from "vitest";
+import { bootstrapTokenAuthenticator } from "../../../server/auth/bootstrap-tokens.js";
+
+const NOW = Date.parse("2026-01-02T03:04:05Z");
+const TOKEN = "07401b.f395accd246ae52d";
+const DATA = { "token-id": "07401b", "token-secret": "f395accd246ae52d", "usage-bootstrap-authentication": "true" };
+
+function login(token: string, data: Record<string, string> = {}, more: object = {}, metadata: object = {}) {
+  const encoded = Object.entries({ ...DATA, ...data }).map(([key, text]) => [key, Buffer.from(text).toString("base64")]);
+  const secret = { type: "bootstrap.kubernetes.io/token", data: Object.fromEntries(encoded), metadata: { namespace: "kube-system", ...metadata }, ...more };
+  const knows = bootstrapTokenAuthenticator(
+    (resource, namespace, name) => (`${resource}/${namespace}/${name}` === "secrets/kube-system/bootstrap-token-07401b" ? secret : undefined),
+    ["api"],
+    () => NOW,
+  );
+  return knows(token, ["vault", "api"]);
+}
+
+describe("bootstrap tokens", () => {
+  it.each<[string, Record<string, string>, string[]]>([
+    ["as it is", {}, ["system:bootstrappers"]],
+    ["that expires later", { expiration: "2026-01-02T04:04:06+01:00" }, ["system:bootstrappers"]],
+    [
+      "with groups",
+      { "auth-extra-groups": "system:bootstrappers:worker,system:bootstrappers:ci" },
+      ["", ":ci", ":worker"].map((g) => `system:bootstrappers${g}`),
+    ],
+  ])("log in: %s", (_name, data, groups) => {
+    expect(login(TOKEN, data)).toEqual({ user: { name: "system:bootstrap:07401b", groups }, audiences: ["api"] });
+  });
+  it.each<[string, Parameters<typeof login>]>([
+    ["another secret", ["07401b.f395accd246ae52e"]],
+    ["another ID", ["07401c.f395accd246ae52d"]],
+    ["another form", ["07401b.F395accd246ae52d"]],
+    ["with the ID of another", [TOKEN, { "token-id": "07401c" }]],
+    ["with a short secret", [TOKEN, { "token-secret": "f395" }]],
+    ["expired", [TOKEN, { expiration: "2026-01-02T03:04:05Z" }]],
+    ["that expires soon, whenever that is", [TOKEN, { expiration: "soon" }]],
+    ["not for this", [TOKEN, { "usage-bootstrap-authentication": "yes" }]],
+    ["with groups of others", [TOKEN, { "auth-extra-groups": "system:masters" }]],
+    ["of another type", [TOKEN, {}, { type: "Opaque" }]],
+    ["that is going", [TOKEN, {}, {}, { deletionTimestamp: "2026-01-02T03:04:05Z" }]],
+  ])("do not: %s", (_name, args) => expect(login(...args)).toBeUndefined());
+});

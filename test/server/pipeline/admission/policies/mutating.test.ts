@@ -1,0 +1,162 @@
+import { beforeAll, describe, expect, it } from "vitest";
+import { kindsOf } from "../../../../../api/kinds/apiextensions/kind.js";
+import type { KubeObject } from "../../../../../api/kinds/object.js";
+import type { CustomResourceDefinition } from "../../../../../api/kinds/schema/api/apiextensions.v1.js";
+import { refusal, type World, world } from "../../world.js";
+import { type Given, Policies, said } from "./support.js";
+
+let w: World;
+let policies: Policies;
+beforeAll(async () => {
+  w = await world();
+  policies = new Policies(w, "mutating", { reinvocationPolicy: "Never" }, {});
+  await w.create("secrets/limits", { data: { max: "Mw==" } });
+});
+
+const dryRun = { dryRun: true };
+const apply = (expression: string) => ({ patchType: "ApplyConfiguration", applyConfiguration: { expression } });
+const json = (expression: string) => ({ patchType: "JSONPatch", jsonPatch: { expression } });
+const about = (resources: string, apiGroups = "*") => ({
+  matchConstraints: { resourceRules: [{ apiGroups: [apiGroups], apiVersions: ["*"], resources: [resources], operations: ["CREATE", "UPDATE"] }] },
+});
+const write = (data: object = { a: "b" }): Promise<KubeObject> => w.create("configmaps/a", { data }, dryRun);
+/** Adds a letter to data.x each time. */
+const letter = (text: string) => json(`[JSONPatch{op: 'add', path: '/data/x', value: (has(object.data.x) ? object.data.x : '') + '${text}'}]`);
+
+describe("what a MutatingAdmissionPolicy changes", () => {
+  it.each<[Given, object]>([
+    [{ mutations: [apply("Object{data: {'x': object.metadata.name}}")] }, { data: { a: "b", x: "a" } }],
+    [
+      { mutations: [apply("Object{metadata: Object.metadata{labels: {'a': 'b'}}}"), letter("y")] },
+      { metadata: { labels: { a: "b" } }, data: { a: "b", x: "y" } },
+    ],
+    [{ mutations: [json("[JSONPatch{op: 'add', path: '/data/' + jsonpatch.escapeKey('a.b'), value: 'c'}]")] }, { data: { a: "b", "a.b": "c" } }],
+    [{ mutations: [json("[JSONPatch{op: 'move', from: '/data/a', path: '/data/b'}]")] }, { data: { b: "b" } }],
+    [{ mutations: [json("[JSONPatch{op: 'test', path: '/data/a', value: 'x'}, JSONPatch{op: 'remove', path: '/data/a'}]")] }, { data: { a: "b" } }],
+    [{ mutations: [json("[JSONPatch{op: 'add', path: '/metadata/labels', value: Object.metadata.labels{x: 'y'}}]")] }, { metadata: { labels: { x: "y" } } }],
+    [
+      {
+        variables: [{ name: "who", expression: "request.operation + namespaceObject.metadata.name" }],
+        mutations: [apply("Object{data: {'x': variables.who}}")],
+      },
+      { data: { a: "b", x: "CREATEdefault" } },
+    ],
+    [{ matchConditions: [{ name: "a", expression: "object.metadata.name == 'b'" }], mutations: [letter("y")] }, { data: { a: "b" } }],
+    [{ failurePolicy: "Ignore", mutations: [apply("Object{data: {'x': string(object.x)}}"), letter("y")] }, { data: { a: "b", x: "y" } }],
+    [
+      {
+        paramKind: { apiVersion: "v1", kind: "Secret" },
+        binding: { paramRef: { name: "limits", parameterNotFoundAction: "Deny" } },
+        mutations: [apply("Object{data: {'x': string(params.data.max)}}")],
+      },
+      { data: { a: "b", x: "Mw==" } },
+    ],
+  ])("%j: %j", async (policy, expected) => {
+    await policies.set(policy);
+    expect(await write()).toMatchObject({ metadata: { name: "a" }, ...expected });
+    expect((await write()).data).toEqual((expected as KubeObject).data ?? { a: "b" });
+  });
+
+  it("merges lists by their keys, and gives what is new its defaults", async () => {
+    const env = "object.spec.containers.map(c, Object.spec.containers{name: c.name, env: [Object.spec.containers.env{name: 'B', value: '2'}]})";
+    const sidecar = "[Object.spec.initContainers{name: 's', image: 'i', restartPolicy: 'Always'}]";
+    await policies.set({ ...about("pods"), mutations: [apply(`Object{spec: Object.spec{containers: ${env}, initContainers: ${sidecar}}}`)] });
+    const { spec } = await w.create("pods/p", { spec: { containers: [{ name: "c", image: "i", env: [{ name: "A", value: "1" }] }] } }, dryRun);
+    const both = { terminationMessagePolicy: "File", volumeMounts: [{ readOnly: true }] };
+    expect(spec).toMatchObject({
+      containers: [
+        {
+          name: "c",
+          image: "i",
+          env: [
+            { name: "A", value: "1" },
+            { name: "B", value: "2" },
+          ],
+          ...both,
+        },
+      ],
+      initContainers: [{ name: "s", image: "i", restartPolicy: "Always", ...both }],
+    });
+  });
+
+  it("changes custom objects as their schema says", async () => {
+    const properties = {
+      spec: { type: "object", properties: { size: { type: "integer" }, tags: { type: "array", "x-kubernetes-list-type": "set", items: { type: "string" } } } },
+    };
+    const definition = {
+      metadata: { name: "boxes.x.io" },
+      spec: {
+        group: "x.io",
+        scope: "Namespaced",
+        names: { kind: "Box", plural: "boxes", singular: "box", listKind: "BoxList" },
+        versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object", properties } } }],
+      },
+    } as unknown as CustomResourceDefinition;
+    w.services.kinds.change({ added: kindsOf(definition) });
+    await policies.set({ ...about("boxes"), mutations: [apply("Object{spec: Object.spec{size: 3, tags: ['b']}}")] });
+    expect((await w.create("boxes/b", { apiVersion: "x.io/v1", kind: "Box", spec: { tags: ["a"] } }, dryRun)).spec).toEqual({ size: 3, tags: ["a", "b"] });
+    await policies.set({ ...about("boxes"), mutations: [apply("Object{spec: Object.spec{size: 'x'}}")] });
+    const wrong = "error applying patch: failed to convert patch object to typed object: .spec.size: expected numeric (int or float), got string";
+    expect(await said(w.create("boxes/b", { apiVersion: "x.io/v1", kind: "Box" }, dryRun))).toBe(wrong);
+  });
+
+  it("changes it again if it wants to", async () => {
+    await policies.set({ mutations: [letter("n")] }, "a");
+    await policies.set({ reinvocationPolicy: "IfNeeded", mutations: [letter("i")] }, "b");
+    await policies.set({ mutations: [letter("m")] }, "p");
+    expect((await write({ x: "" })).data).toEqual({ x: "nimi" });
+    await policies.remove("a");
+    await policies.remove("b");
+  });
+});
+
+describe("mutations that cannot be made", () => {
+  const type = (expected: string, found: string): string =>
+    `type mismatch: unexpected type name "${found}", expected "${expected}", which matches field name path from root Object type`;
+  const apart = (why: string): string => `error applying patch: failed to convert patch object to typed object: ${why}`;
+
+  it("refuse the request", async () => {
+    const expression = "Object{data: {'x': string(object.x)}}";
+    await policies.set({ mutations: [apply(expression), apply("Object{spec: 1}")] });
+    const first = `policy 'p' with binding 'p' denied request: expression '${expression}' resulted in error: no such key: x`;
+    const second = `policy 'p' with binding 'p' denied request: ${apart(".spec: field not declared in schema")}`;
+    const causes = [{ message: first }, { message: second }];
+    expect(await refusal(write())).toMatchObject({ code: 403, reason: "Invalid", message: first, details: { name: "a", kind: "configmaps", causes } });
+  });
+
+  it.each<[object, string]>([
+    [apply("Object{data: Object.spec{x: 'y'}}"), type("Object.data", "Object.spec")],
+    [json("[JSONPatch{op: 'add', path: '/data', value: Object.data{a: Object.data.b{}}}]"), type("Object.data.a", "Object.data.b")],
+    [apply("Object{data: {'x': 1}}"), apart(".data.x: expected string, got &value.valueUnstructured{Value:1}")],
+    [apply("Object{immutable: null}"), apart(".immutable: expected boolean, got &{NULL_VALUE}")],
+    [apply("Object{data: {'x': b'x'}}"), apart(".data.x: expected string, got &value.valueUnstructured{Value:[]uint8{0x78}}")],
+    [
+      apply("Object{data: {'x': timestamp('2020-01-02T00:00:00Z')}}"),
+      apart(".data.x: expected string, got &value.valueUnstructured{Value:time.Date(2020, time.January, 2, 0, 0, 0, 0, time.UTC)}"),
+    ],
+    [json("[JSONPatch{op: 'remove', path: '/data/x'}]"), "JSON Patch: error in remove for path: '/data/x': Unable to remove nonexistent key: x: missing value"],
+    [json("[JSONPatch{op: 'nope', path: '/data/x'}]"), "JSON Patch: Unexpected kind: nope"],
+    [
+      json("[JSONPatch{op: 'add', path: '/data', value: {1: 'a'}}]"),
+      "JSONPath valueExpression evaluated to a type that could not marshal to JSON: unsupported type conversion from 'int' to string",
+    ],
+    [json("[JSONPatch{op: 'add', path: '/x', value: 1}]"), 'Internal error occurred: strict decoding error: unknown field "x"'],
+  ])("%j: %s", async (mutation, expected) => {
+    await policies.set({ mutations: [mutation] });
+    expect(await said(write())).toBe(expected);
+  });
+
+  it("are those of lists, maps and structs that are replaced as a whole", async () => {
+    const containers = "containers: [Object.spec.containers{name: 'c', command: ['x']}]";
+    await policies.set({ ...about("pods"), mutations: [apply(`Object{spec: Object.spec{${containers}, nodeSelector: {'a': 'b'}}}`)] });
+    const why = "invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: .spec.containers[0].command, .spec.nodeSelector";
+    expect(await said(w.create("pods/p", { spec: { containers: [{ name: "c", image: "i" }] } }, dryRun))).toBe(`error applying patch: ${why}`);
+  });
+
+  it("are those of a policy that is not complete", async () => {
+    await policies.set({ paramKind: { apiVersion: "x.io/v1", kind: "None" }, mutations: [letter("y")] });
+    const { message, reason } = await refusal(write());
+    const why = "failed to configure policy: failed to find resource referenced by paramKind: 'x.io/v1, Kind=None'";
+    expect([message, reason]).toEqual([`policy "p" denied request: ${why}`, "Forbidden"]);
+  });
+});

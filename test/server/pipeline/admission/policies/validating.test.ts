@@ -1,0 +1,239 @@
+import { beforeAll, describe, expect, it } from "vitest";
+import { refusal, type World, world } from "../../world.js";
+import { audited, type Given, Policies, said } from "./support.js";
+
+let w: World;
+let policies: Policies;
+beforeAll(async () => {
+  w = await world();
+  policies = new Policies(w, "validating", { validations: [{ expression: "false" }] }, { validationActions: ["Deny"] });
+  await w.create("namespaces/red", { metadata: { labels: { colour: "red" } } });
+  await w.create("configmaps/limits", { metadata: { labels: { use: "limits" } }, data: { max: "3" } });
+  await w.create("configmaps/more", { metadata: { labels: { use: "limits" } }, data: { max: "9" } });
+});
+
+const dryRun = { dryRun: true };
+const write = (data?: object, path = "configmaps/a"): Promise<unknown> => w.create(path, data ? { data } : {}, dryRun);
+const failing = (...messages: string[]) => ({ validations: messages.map((messageExpression) => ({ expression: "false", messageExpression })) });
+const when = (expression: string, more = {}) => ({ validations: [{ expression, ...more }] });
+const conditions = (...expressions: string[]) => ({ matchConditions: expressions.map((expression, i) => ({ name: `c${i}`, expression })) });
+const wrong = (expression: string, why: string): string => `expression '${expression}' resulted in error: ${why}`;
+/** Two expressions that cost most of the million that each may cost: the first is quick, the second needs no authorizer. */
+const CHECKS = "authorizer.path('/a').check('get').allowed() && authorizer.path('/b').check('get').allowed()";
+const LOOPS = ["a", "b", "c", "d", "e"].reduceRight((inner, name) => `[1,2,3,4,5,6,7,8,9,10].all(${name}, ${inner})`, "a + b + c + d + e > 0");
+const EXHAUSTED = "validation failed due to running out of cost budget, no further validation rules will be run";
+const param = { apiVersion: "v1", kind: "ConfigMap" };
+const ref = (paramRef: object) => ({ binding: { paramRef: { parameterNotFoundAction: "Deny", ...paramRef } } });
+
+describe("what a ValidatingAdmissionPolicy refuses", () => {
+  it("says who refuses, and has the code of the reason", async () => {
+    const message = "ValidatingAdmissionPolicy 'p' with binding 'p' denied request: no";
+    for (const [reason, code] of [
+      [undefined, 422],
+      ["Invalid", 422],
+      ["Forbidden", 403],
+      ["RequestEntityTooLarge", 413],
+    ] as const) {
+      await policies.set(when("false", { message: " no ", ...(reason && { reason }) }));
+      expect(await refusal(write())).toMatchObject({
+        message: `configmaps "a" is forbidden: ${message}`,
+        reason: reason ?? "Invalid",
+        code,
+        details: { name: "a", kind: "configmaps", causes: [{ message }] },
+      });
+    }
+  });
+
+  it.each<[Given, string]>([
+    [when(" object.metadata.name == 'b' "), "failed expression: object.metadata.name == 'b'"],
+    [when("object.metadata.name == 'a'"), ""],
+    [when("false", { message: "m", messageExpression: "'it is ' + request.name" }), "it is a"],
+    [when("false", { message: "m", messageExpression: "' '" }), "m"],
+    [when("false", { message: "m", messageExpression: "'a\\nb'" }), "m"],
+    [when("false", { message: "m", messageExpression: "string(object.x)" }), "m"],
+    [when("object.x == 1"), wrong("object.x == 1", "no such key: x")],
+    [{ ...when("object.x == 1"), failurePolicy: "Ignore" }, ""],
+    [
+      failing("request.operation + request.kind.kind + request.resource.resource + request.namespace + string(request.dryRun)"),
+      "CREATEConfigMapconfigmapsdefaulttrue",
+    ],
+    [failing("request.userInfo.username + request.options.kind + string(oldObject == null)"), "adminCreateOptionstrue"],
+    [failing("namespaceObject.metadata.name + namespaceObject.status.phase + string(has(namespaceObject.metadata.annotations))"), "defaultActivefalse"],
+    [
+      when("namespaceObject.metadata.creationTimestamp.getFullYear() > 1"),
+      wrong("namespaceObject.metadata.creationTimestamp.getFullYear() > 1", "no such overload: getFullYear(string)"),
+    ],
+    [when("authorizer.group('').resource('pods').namespace('default').check('get').allowed()"), ""],
+    [when("!authorizer.serviceAccount('default', 'default').group('').resource('pods').check('get').allowed()"), ""],
+    [when("authorizer.requestResource.check('create').allowed()"), ""],
+  ])("%j: %s", async (policy, expected) => {
+    await policies.set(policy);
+    expect(await said(write())).toBe(expected);
+  });
+
+  it("computes variables when they are used", async () => {
+    const variables = [
+      { name: "size", expression: "object.data.size()" },
+      { name: "twice", expression: "variables.size * 2" },
+    ];
+    await policies.set({ variables, ...when("!has(object.data) || variables.twice < 4", { messageExpression: "'twice is ' + string(variables.twice)" }) });
+    expect(await said(write())).toBe("");
+    expect(await said(write({ a: "", b: "" }))).toBe("twice is 4");
+    await policies.set({ variables, ...when("variables.twice > 0") });
+    const cause = 'composited variable "twice" fails to evaluate: composited variable "size" fails to evaluate: no such key: data';
+    expect(await said(write())).toBe(wrong("variables.twice > 0", cause));
+    await policies.set({ variables, ...when("has(variables.twice)") });
+    expect(await said(write())).toBe(wrong("has(variables.twice)", cause));
+    await policies.set({ variables, ...when("variables.twice > 0 || true") });
+    expect(await said(write())).toBe("");
+  });
+
+  it.each<[Given, string]>([
+    [conditions("request.name == 'b'"), ""],
+    [conditions("object.x == 1", "false"), ""],
+    [conditions("true", "object.x == 1"), wrong("object.x == 1", "no such key: x")],
+    [{ ...conditions("object.x == 1"), failurePolicy: "Ignore" }, ""],
+    [conditions("namespaceObject.metadata.name != ''"), wrong("namespaceObject.metadata.name != ''", "no such key: metadata")],
+    [conditions(CHECKS, CHECKS, CHECKS, CHECKS), EXHAUSTED],
+  ])("%j: %s", async (policy, expected) => {
+    await policies.set(policy);
+    expect(await said(write())).toBe(expected);
+  });
+
+  it("ends what costs too much", async () => {
+    await policies.set({ validations: Array(15).fill({ expression: CHECKS }) });
+    expect(await said(write())).toBe(EXHAUSTED);
+    await policies.set({ validations: Array(14).fill({ expression: CHECKS, messageExpression: `string(${LOOPS})` }) });
+    expect(await said(write())).toBe(`failed messageExpression: ${EXHAUSTED}`);
+    await policies.set(when(`${CHECKS} && authorizer.path('/c').check('get').allowed()`));
+    expect(await said(write())).toContain("operation cancelled: actual cost limit exceeded");
+  });
+});
+
+describe("what policies are about", () => {
+  const rule = { apiGroups: ["*"], apiVersions: ["*"], resources: ["*"], operations: ["*"] };
+  const about = (matchConstraints: object) => ({ matchConstraints: { resourceRules: [rule], ...matchConstraints } });
+  /** A ConfigMap in default and one in red, a Namespace, the scale of a Deployment, a binding of a policy. */
+  async function refused(policy: Given): Promise<string> {
+    await policies.set(policy);
+    const writes: [string, Promise<unknown>][] = [
+      ["C", w.create("configmaps/a", { metadata: { labels: { a: "b" } } }, dryRun)],
+      ["R", w.create("red:configmaps/b", {}, dryRun)],
+      ["N", w.create("namespaces/n", { metadata: { labels: { colour: "red" } } }, dryRun)],
+      ["S", w.patch("deployments/d/status", { status: { replicas: 2 } }, undefined, dryRun)],
+      ["P", w.create("validatingadmissionpolicybindings/b", { spec: { policyName: "x", validationActions: ["Deny"] } }, dryRun)],
+      ["W", w.create("validatingwebhookconfigurations/b", {}, dryRun)],
+    ];
+    const answers = await Promise.all(writes.map(async ([name, write]) => ((await said(write)) ? name : "")));
+    await policies.remove();
+    return answers.join("");
+  }
+  beforeAll(async () => {
+    await policies.remove();
+    const template = { metadata: { labels: { a: "b" } }, spec: { containers: [{ name: "c", image: "i" }] } };
+    await w.create("deployments/d", { spec: { selector: { matchLabels: { a: "b" } }, template } });
+  });
+
+  it.each<[Given, string]>([
+    [about({}), "CRNW"],
+    [about({ resourceRules: [{ ...rule, resources: ["*/*"] }] }), "CRNSW"],
+    [about({ resourceRules: [{ ...rule, resourceNames: ["b"] }] }), "RW"],
+    [about({ excludeResourceRules: [{ ...rule, resources: ["configmaps"], resourceNames: ["b"] }] }), "CNW"],
+    [about({ namespaceSelector: { matchLabels: { colour: "red" } } }), "RNW"],
+    [about({ objectSelector: { matchLabels: { a: "b" } } }), "C"],
+    [{ ...about({}), binding: { matchResources: { namespaceSelector: { matchLabels: { colour: "red" } } } } }, "RNW"],
+    [{ ...about({}), binding: { matchResources: { resourceRules: [{ ...rule, resources: ["namespaces"] }] } } }, "N"],
+    [{ ...about({}), binding: { policyName: "other" } }, ""],
+  ])("%j: %s", async (policy, expected) => {
+    expect(await refused(policy)).toBe(expected);
+  });
+
+  it("shows an object in the version that the rule names, unless it wants that version alone", async () => {
+    const hpa = { spec: { maxReplicas: 3, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "d" } } };
+    const resourceRules = [{ apiGroups: ["autoscaling"], apiVersions: ["v1"], resources: ["horizontalpodautoscalers"], operations: ["CREATE"] }];
+    const kind = w.services.kinds.find("autoscaling", "v2", "horizontalpodautoscalers");
+    const create = () => w.create("horizontalpodautoscalers/h", { apiVersion: "autoscaling/v2", ...hpa }, dryRun);
+    expect(kind).toBeDefined();
+    await policies.set({ matchConstraints: { resourceRules }, ...failing("string(object.apiVersion) + request.kind.version") });
+    expect(await said(create())).toBe("autoscaling/v1v1");
+    await policies.remove();
+  });
+});
+
+describe("parameters of policies", () => {
+  const limit = {
+    paramKind: param,
+    ...when("object.data.a.size() <= int(params.data.max)", { messageExpression: "'longer than ' + string(params.data.max)" }),
+  };
+  const DENY = "failed to configure binding: no params found for policy binding with `Deny` parameterNotFoundAction";
+
+  it.each<[Given, string, string]>([
+    [{ ...limit, ...ref({ name: "limits", namespace: "default" }) }, "abc", ""],
+    [{ ...limit, ...ref({ name: "limits", namespace: "default" }) }, "abcd", "longer than 3"],
+    [{ ...limit, ...ref({ name: "limits" }) }, "abcd", "longer than 3"],
+    [{ ...limit, ...ref({ selector: { matchLabels: { use: "limits" } } }) }, "abcd", "longer than 3"],
+    [{ ...limit, ...ref({ name: "none" }) }, "a", DENY],
+    [{ ...limit, ...ref({ selector: { matchLabels: { use: "none" } } }) }, "a", DENY],
+    [{ ...limit, ...ref({ name: "none", parameterNotFoundAction: "Allow" }) }, "abcd", ""],
+    [{ ...limit, ...ref({ name: "none" }), failurePolicy: "Ignore" }, "a", ""],
+    [{ paramKind: param, ...failing("string(params == null)") }, "a", "true"],
+    [
+      { paramKind: { apiVersion: "v1", kind: "Namespace" }, ...failing("string(params.kind + params.metadata.name)"), ...ref({ name: "red" }) },
+      "a",
+      "Namespacered",
+    ],
+    [
+      { ...limit, paramKind: { apiVersion: "v1", kind: "Namespace" }, ...ref({ name: "red", namespace: "red" }) },
+      "a",
+      "failed to configure binding: paramRef.namespace must not be provided for a cluster-scoped `paramKind`",
+    ],
+    [
+      { ...limit, paramKind: { apiVersion: "x.io/v1", kind: "Limit" }, ...ref({ name: "a" }) },
+      "a",
+      "failed to configure policy: failed to find resource referenced by paramKind: 'x.io/v1, Kind=Limit'",
+    ],
+  ])("%j with %s: %s", async (policy, a, expected) => {
+    await policies.set(policy);
+    expect(await said(write({ a }))).toBe(expected);
+  });
+});
+
+describe("what a binding wants done", () => {
+  it("warns", async () => {
+    w.warnings.length = 0;
+    await policies.set({ ...when("false", { message: "mind this" }), binding: { validationActions: ["Warn"] } });
+    await write();
+    expect(w.warnings).toEqual(["Validation failed for ValidatingAdmissionPolicy 'p' with binding 'p': mind this"]);
+  });
+
+  it("writes into the audit log", async () => {
+    const auditAnnotations = [
+      { key: "name", valueExpression: "'is ' + request.name" },
+      { key: "none", valueExpression: "null" },
+    ];
+    const notes: Record<string, string> = {};
+    await policies.set({
+      validations: [{ expression: "true" }, { expression: "false", message: "no" }],
+      auditAnnotations,
+      binding: { validationActions: ["Audit"] },
+    });
+    await w.create("configmaps/a", {}, { ...dryRun, ...audited(notes) });
+    const failure = '[{"message":"no","policy":"p","binding":"p","expressionIndex":1,"validationActions":["Audit"]}]';
+    expect(notes).toEqual({ "p/name": "is a", "validation.policy.admission.k8s.io/validation_failure": failure });
+  });
+
+  it("cannot have a value left out that fails", async () => {
+    const auditAnnotations = [{ key: "a", valueExpression: "string(object.x)" }];
+    await policies.set({ ...when("true"), auditAnnotations, binding: { validationActions: ["Warn"] } });
+    expect(await said(write())).toBe(wrong("string(object.x)", "no such key: x"));
+    await policies.set({ ...when("true"), auditAnnotations, failurePolicy: "Ignore" });
+    expect(await said(write())).toBe("");
+  });
+
+  it("ends with the binding", async () => {
+    await policies.set(when("false"));
+    expect(await said(write())).not.toBe("");
+    await w.remove("validatingadmissionpolicybindings/p");
+    expect(await said(write())).toBe("");
+  });
+});

@@ -1,0 +1,172 @@
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { connect } from "./connect.js";
+import { removeCollection } from "../../../../../server/pipeline/deletecollection.js";
+import { putScale } from "../../../../../server/pipeline/scale.js";
+import { parseSelection } from "../../../../../server/pipeline/selection.js";
+import { podSpec, refusal, type World, world } from "../../world.js";
+import { EVERYTHING, type Hooks, hooksOf, patchOf, type Request, rule } from "./hooks.js";
+
+let made: World;
+let hooks: Hooks;
+beforeEach(async () => {
+  made = await world();
+  hooks = await hooksOf(made);
+});
+afterEach(async () => {
+  await made.server.stop();
+  await hooks.stop();
+  await made.store.close();
+});
+
+describe("webhooks are asked about what is written", () => {
+  it("validating ones see what will be stored, and may refuse it", async () => {
+    await hooks.configure("validating", "a", { path: "v" });
+    const stored = await made.create("configmaps/one", { data: { a: "b" } });
+    hooks.on("v", () => ({ allowed: false, status: { code: 418, reason: "Teapot", message: "no coffee" } }));
+    expect(await refusal(made.create("configmaps/two", {}))).toEqual({
+      kind: "Status",
+      apiVersion: "v1",
+      metadata: {},
+      status: "Failure",
+      message: 'admission webhook "v.example.com" denied the request: no coffee',
+      reason: "Teapot",
+      code: 418,
+    });
+    expect(made.has("configmaps/two")).toBe(false);
+    const [first] = hooks.asked;
+    expect(first?.request.object).toEqual({ ...stored, metadata: { ...stored.metadata, resourceVersion: undefined } });
+    expect(hooks.asked).toHaveLength(2);
+  });
+
+  it("mutating ones change it, one after another, and before the others", async () => {
+    await hooks.configure("validating", "a", { path: "v" });
+    await hooks.configure("mutating", "b", { path: "m" }, { path: "n" });
+    await hooks.configure("mutating", "a", { path: "l" });
+    hooks.on("m", () => patchOf({ op: "add", path: "/data", value: { a: "m" } }));
+    hooks.on("n", () => patchOf({ op: "add", path: "/data/b", value: "n" }));
+    expect((await made.create("configmaps/one", {})).data).toEqual({ a: "m", b: "n" });
+    expect(hooks.asked.map(({ path, request }) => [path, request.object?.data])).toEqual([
+      ["l", undefined],
+      ["m", undefined],
+      ["n", { a: "m" }],
+      ["v", { a: "m", b: "n" }],
+    ]);
+  });
+
+  it("with everything that there is to know", async () => {
+    await hooks.configure("validating", "a", { path: "v", admissionReviewVersions: ["v9", "v1beta1", "v1"] });
+    const user = { name: "ann", uid: "7", groups: ["system:masters"], extra: { from: ["home"] } };
+    await made.create("configmaps/one", {});
+    await made.patch("configmaps/one", { data: { a: "b" } }, undefined, { user, dryRun: true, options: { fieldManager: "me" } });
+    const [first, second] = hooks.asked.map(({ request }) => request) as [Request, Request];
+    const { uid, object, oldObject, ...rest } = second;
+    const type = { group: "", version: "v1", kind: "ConfigMap" };
+    const resource = { group: "", version: "v1", resource: "configmaps" };
+    expect(rest).toEqual({
+      kind: type,
+      resource,
+      requestKind: type,
+      requestResource: resource,
+      name: "one",
+      namespace: "default",
+      operation: "UPDATE",
+      userInfo: { username: "ann", uid: "7", groups: ["system:masters"], extra: { from: ["home"] } },
+      dryRun: true,
+      options: { kind: "UpdateOptions", apiVersion: "meta.k8s.io/v1", dryRun: ["All"], fieldManager: "me" },
+    });
+    expect([uid === first.uid, object?.data, oldObject]).toEqual([false, { a: "b" }, made.get("configmaps/one")]);
+  });
+
+  it("below objects, and when they go", async () => {
+    await made.create("pods/a", { spec: { ...podSpec, nodeName: "n" } });
+    await made.create("pods/b", { spec: podSpec });
+    await made.create("deployments/d", { spec: { selector: { matchLabels: { a: "b" } }, template: { metadata: { labels: { a: "b" } }, spec: podSpec } } });
+    await hooks.configure("validating", "a", { path: "v", rules: EVERYTHING });
+    await connect(made, "pods/b/binding", { target: { kind: "Node", name: "n" } });
+    await putScale(made.services, made.ctx(), made.target("deployments/d/scale"), { metadata: { name: "d" }, spec: { replicas: 3 } });
+    await connect(made, "pods/a/eviction", {});
+    await made.patch("pods/b/status", { status: { phase: "Running" } });
+    await made.remove("pods/b", { gracePeriodSeconds: 5 });
+    await made.remove("pods/b", { gracePeriodSeconds: 0 });
+    await made.remove("namespaces/kube-system").catch(() => {});
+    const shown = hooks.asked.map(({ request: { operation, requestResource, subResource = "", kind, object, options } }) =>
+      [operation, `${requestResource?.resource}/${subResource}`, kind.kind, object?.spec?.replicas ?? options?.gracePeriodSeconds].join(" ").trim(),
+    );
+    expect(shown).toEqual([
+      "CREATE pods/binding Binding",
+      "UPDATE deployments/scale Scale 3",
+      "CREATE pods/eviction Eviction",
+      "UPDATE pods/status Pod",
+      "DELETE pods/ Pod 5",
+      "DELETE pods/ Pod 0",
+      // as it goes for good, upstream asks once more
+      "DELETE pods/ Pod 0",
+    ]);
+  });
+
+  it("each object of a collection that goes, without its name, and the quota that is charged", async () => {
+    await made.create("resourcequotas/q", { spec: { hard: { configmaps: "2" } } });
+    await made.patch("resourcequotas/q/status", { status: { hard: { configmaps: "2" }, used: { configmaps: "0" } } });
+    await hooks.configure("validating", "a", { path: "v", rules: rule("configmaps,resourcequotas/status") });
+    await made.create("configmaps/one", {});
+    await made.create("configmaps/two", {});
+    const { kind, namespace } = made.target("configmaps/");
+    const parameters = { limit: 0, continue: "", resourceVersion: "", resourceVersionMatch: "" };
+    await removeCollection(made.services, made.ctx(), { kind, namespace, selection: parseSelection(kind, "", "") }, {}, parameters);
+    const shown = hooks.asked.map(({ request: { operation, name = "", oldObject, userInfo } }) => [
+      operation,
+      name,
+      oldObject?.metadata.name,
+      userInfo?.username,
+    ]);
+    const charged = ["UPDATE", "q", "q", "system:apiserver"];
+    expect(shown).toEqual([
+      ["CREATE", "one", undefined, "admin"],
+      charged,
+      ["CREATE", "two", undefined, "admin"],
+      charged,
+      ["DELETE", "", "one", "admin"],
+      ["DELETE", "", "two", "admin"],
+    ]);
+  });
+
+  it("nobody is asked about what says who is asked, or twice about the same", async () => {
+    await hooks.configure("validating", "a", { path: "v", rules: EVERYTHING });
+    await hooks.configure("mutating", "a", { path: "m", rules: EVERYTHING });
+    // the world's store decides every write twice
+    await made.create("configmaps/one", {});
+    expect(hooks.asked.map(({ path }) => path)).toEqual(["m", "v"]);
+  });
+
+  it("a configuration counts from the next request on", async () => {
+    await hooks.configure("validating", "a", { path: "v" });
+    await made.create("configmaps/one", {});
+    await made.patch(
+      "validatingwebhookconfigurations/a",
+      [{ op: "replace", path: "/webhooks/0/rules", value: rule("secrets") }],
+      "application/json-patch+json",
+    );
+    await made.create("configmaps/two", {});
+    await made.create("secrets/three", {});
+    await made.remove("validatingwebhookconfigurations/a");
+    await made.create("secrets/four", {});
+    expect(hooks.asked.map(({ request }) => request.name)).toEqual(["one", "three"]);
+  });
+
+  it("a webhook may rename what is made", async () => {
+    await made.create("configmaps/taken", {});
+    await hooks.configure("mutating", "a", { path: "m", rules: rule("configmaps", "CREATE") });
+    hooks.on("m", () => patchOf({ op: "replace", path: "/metadata/name", value: "other" }));
+    expect((await made.create("configmaps/one", {})).metadata.name).toBe("other");
+    expect([made.has("configmaps/one"), made.has("configmaps/other")]).toEqual([false, true]);
+    hooks.on("m", () => patchOf({ op: "replace", path: "/metadata/name", value: "taken" }));
+    expect(await refusal(made.create("configmaps/two", {}))).toMatchObject({ message: 'configmaps "taken" already exists' });
+  });
+
+  it("what the server needs to start waits for nobody", async () => {
+    await hooks.configure("validating", "a", { path: "v" });
+    hooks.on("v", () => ({ allowed: false }));
+    await made.create("configmaps/one", {}, { starting: true });
+    expect(hooks.asked).toEqual([]);
+  });
+});

@@ -1,0 +1,132 @@
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { kindsOf } from "../../../../../api/kinds/apiextensions/kind.js";
+import type { CustomResourceDefinition } from "../../../../../api/kinds/schema/api/apiextensions.v1.js";
+import { refusal, type World, world } from "../../world.js";
+import { type Hooks, hooksOf, patchOf, rule } from "./hooks.js";
+
+let made: World;
+let hooks: Hooks;
+beforeAll(async () => {
+  made = await world();
+  hooks = await hooksOf(made);
+  await made.create("namespaces/red", { metadata: { labels: { colour: "red" } } });
+});
+afterAll(async () => {
+  await made.server.stop();
+  await hooks.stop();
+  await made.store.close();
+});
+
+let count = 0;
+/** Which of the writes a webhook hears of: a ConfigMap with the label a=b, a change that takes the label away, another change, one in `red`, and a Namespace. */
+async function asked(webhook: object): Promise<string> {
+  const name = `w${count++}`;
+  await hooks.configure("validating", name, { path: name, rules: rule("configmaps,namespaces"), ...webhook });
+  const before = hooks.asked.length;
+  await made.create(`configmaps/${name}`, { metadata: { labels: { a: "b" } } });
+  await made.patch(`configmaps/${name}`, { metadata: { labels: null } });
+  await made.patch(`configmaps/${name}`, { data: { a: "b" } });
+  await made.create(`red:configmaps/${name}`, {});
+  await made.create(`namespaces/${name}`, { metadata: { labels: { colour: "red" } } });
+  await made.remove(`validatingwebhookconfigurations/${name}`);
+  return hooks.asked
+    .slice(before)
+    .map(({ request: { operation, namespace, kind } }) => (kind.kind === "Namespace" ? "N" : namespace === "red" ? "R" : operation[0]))
+    .join("");
+}
+
+describe("which webhooks are asked", () => {
+  it.each<[object, string]>([
+    [{}, "CUURN"],
+    [{ rules: rule("*") }, "CUURN"],
+    [{ rules: rule("*/*", "CREATE") }, "CRN"],
+    [{ rules: rule("*/status") }, ""],
+    [{ rules: rule("*", "*", "apps") }, ""],
+    [{ rules: rule("*").map((each) => ({ ...each, scope: "Cluster" })) }, "N"],
+    [{ rules: rule("*").map((each) => ({ ...each, scope: "Namespaced" })) }, "CUUR"],
+    [{ namespaceSelector: { matchLabels: { colour: "red" } } }, "RN"],
+    [{ namespaceSelector: { matchExpressions: [{ key: "colour", operator: "DoesNotExist" }] } }, "CUU"],
+    [{ objectSelector: { matchLabels: { a: "b" } } }, "CU"],
+    [{ matchConditions: [{ name: "a", expression: "oldObject != null && !has(oldObject.data)" }] }, "UU"],
+    [{ matchConditions: [{ name: "a", expression: "request.namespace == 'red'" }] }, "R"],
+    [{ failurePolicy: "Ignore", matchConditions: [{ name: "a", expression: "object.data.a == 'b'" }] }, "U"],
+    [
+      {
+        matchConditions: [
+          { name: "a", expression: "object.data.a == 'b'" },
+          { name: "b", expression: "request.operation == 'DELETE'" },
+        ],
+      },
+      "",
+    ],
+    [{ matchConditions: [{ name: "a", expression: "authorizer.requestResource.check('get').allowed()" }] }, "CUURN"],
+    [{ matchConditions: [{ name: "a", expression: "authorizer.serviceAccount('a', 'b').group('').resource('pods').check('get').allowed()" }] }, ""],
+  ])("%j: %s", async (webhook, expected) => {
+    expect(await asked(webhook)).toBe(expected);
+  });
+
+  it.each<[string[], string]>([
+    [["object.data.a == 'b'"], "expression 'object.data.a == 'b'' resulted in error: no such key: data"],
+    [
+      ["object.x == 1", "true", "object.y == 1"],
+      "[expression 'object.x == 1' resulted in error: no such key: x, expression 'object.y == 1' resulted in error: no such key: y]",
+    ],
+    [
+      ["authorizer.group('').resource(' ').check('get').allowed()"],
+      "expression 'authorizer.group('').resource(' ').check('get').allowed()' resulted in error: resource must not be empty",
+    ],
+    [
+      Array(4).fill("authorizer.path('/a').check('get').allowed() && authorizer.path('/b').check('get').allowed()"),
+      "validation failed due to running out of cost budget, no further validation rules will be run",
+    ],
+  ])("a condition that nobody can judge refuses the request: %j", async (expressions, why) => {
+    const matchConditions = expressions.map((expression, i) => ({ name: `c${i}`, expression }));
+    await hooks.configure("validating", "broken", { path: "broken", matchConditions });
+    expect(await refusal(made.create("configmaps/x", {}))).toMatchObject({ code: 403, message: `configmaps "x" is forbidden: ${why}` });
+    await made.remove("validatingwebhookconfigurations/broken");
+  });
+
+  it.each<[string, string[]]>([
+    ["Equivalent", ["autoscaling/v1", "autoscaling/v1"]],
+    ["Exact", ["autoscaling/v1"]],
+  ])("%s: rules for one version, and objects of another", async (matchPolicy, versions) => {
+    await hooks.configure("mutating", "versions", { path: "versions", matchPolicy, rules: rule("horizontalpodautoscalers", "CREATE", "autoscaling", "v1") });
+    hooks.on("versions", () => patchOf({ op: "add", path: "/spec/targetCPUUtilizationPercentage", value: 7 }));
+    const before = hooks.asked.length;
+    const kinds = ["v1", "v2"].map((version) => made.services.kinds.find("autoscaling", version, "horizontalpodautoscalers"));
+    const { create } = await import("../../../../../server/pipeline/create.js");
+    const metrics: unknown[] = [];
+    for (const kind of kinds) {
+      if (!kind) throw new Error("not served");
+      const object = {
+        metadata: { name: `${kind.version}-${matchPolicy.toLowerCase()}` },
+        spec: { maxReplicas: 3, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "d" } },
+      };
+      const target = { kind, namespace: "default", name: "", subresource: "" };
+      const answer = (await create(made.services, made.ctx(), target, object)).object;
+      metrics.push(answer.spec.targetCPUUtilizationPercentage ?? answer.spec.metrics?.[0].resource.target.averageUtilization);
+    }
+    expect(hooks.asked.slice(before).map(({ request: { object } }) => object?.apiVersion)).toEqual(versions);
+    expect(metrics).toEqual([7, matchPolicy === "Exact" ? 80 : 7]);
+    await made.remove("mutatingwebhookconfigurations/versions");
+  });
+
+  it("custom kinds, also in versions that are not served", async () => {
+    const schema = { openAPIV3Schema: { type: "object", properties: { spec: { type: "object", properties: { size: { type: "integer", default: 1 } } } } } };
+    const version = (name: string, served: boolean, storage: boolean) => ({ name, served, storage, schema });
+    const definition = {
+      metadata: { name: "things.example.com" },
+      spec: {
+        group: "example.com",
+        scope: "Namespaced",
+        names: { plural: "things", kind: "Thing" },
+        versions: [version("v1", true, true), version("v0", false, false)],
+      },
+    } as CustomResourceDefinition;
+    made.services.kinds.change({ added: kindsOf(definition) });
+    await hooks.configure("mutating", "custom", { path: "custom", rules: rule("things", "*", "example.com", "v0") });
+    hooks.on("custom", () => patchOf({ op: "add", path: "/spec/size", value: 5 }, { op: "add", path: "/spec/odd", value: 5 }));
+    const thing = await made.create("things/a", { apiVersion: "example.com/v1", kind: "Thing", spec: {} });
+    expect([thing.apiVersion, thing.spec, hooks.asked.at(-1)?.request.object?.apiVersion]).toEqual(["example.com/v1", { size: 5 }, "example.com/v0"]);
+  });
+});

@@ -1,0 +1,91 @@
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { podSpec, type World, world } from "../../world.js";
+import { type Hooks, hooksOf, patchOf, type Request, rule } from "./hooks.js";
+
+let made: World;
+let hooks: Hooks;
+beforeEach(async () => {
+  made = await world();
+  hooks = await hooksOf(made);
+});
+afterEach(async () => {
+  await made.server.stop();
+  await hooks.stop();
+  await made.store.close();
+});
+
+/** Adds a label where there is none of that name. */
+const label =
+  (name: string) =>
+  ({ object }: Request) => {
+    const labels = object?.metadata.labels;
+    if (labels?.[name]) return {};
+    return patchOf(...(labels ? [] : [{ op: "add", path: "/metadata/labels", value: {} }]), { op: "add", path: `/metadata/labels/${name}`, value: "x" });
+  };
+
+describe("webhooks have a second look when others have changed the object", () => {
+  const again = { reinvocationPolicy: "IfNeeded" };
+  it.each<[string, object, object, string]>([
+    ["the one before, which wants it", again, {}, "aba"],
+    ["nobody who does not want it", {}, again, "ab"],
+    ["nobody for the first time", { ...again, objectSelector: { matchLabels: { b: "x" } } }, again, "b"],
+  ])("%s", async (_, first, second, expected) => {
+    await hooks.configure("mutating", "a", { path: "a", ...first }, { path: "b", ...second });
+    hooks.on("a", label("a"));
+    hooks.on("b", label("b"));
+    await made.create("configmaps/one", {});
+    expect(hooks.asked.map(({ path }) => path).join("")).toBe(expected);
+  });
+
+  it.each([
+    ["no patch", {}, "ab"],
+    ["an empty patch", patchOf(), "ab"],
+    // upstream compares times that it has with those that it reads back
+    ["a patch that changes nothing", patchOf({ op: "test", path: "/kind", value: "ConfigMap" }), "aba"],
+  ])("%s", async (_, answer, expected) => {
+    await hooks.configure("mutating", "a", { path: "a", ...again }, { path: "b", ...again });
+    hooks.on("b", () => answer);
+    await made.create("configmaps/one", { data: { a: "b" } });
+    expect(hooks.asked.map(({ path }) => path).join("")).toBe(expected);
+  });
+
+  it("a container that a webhook adds is completed like the others, before the webhooks see it again", async () => {
+    await made.create("limitranges/l", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } });
+    await hooks.configure("mutating", "a", { path: "side", rules: rule("pods"), ...again });
+    hooks.on("side", ({ object }) =>
+      object?.spec.containers.length > 1 ? {} : patchOf({ op: "add", path: "/spec/containers/-", value: { name: "side", image: "busybox" } }),
+    );
+    const { spec } = await made.create("pods/p", { spec: podSpec });
+    const side = spec.containers[1];
+    expect([side.resources.limits, side.terminationMessagePolicy, side.volumeMounts.length]).toEqual([{ cpu: "1" }, "File", 1]);
+    expect(hooks.asked.at(-1)?.request.object?.spec.containers[1].resources.limits).toEqual({ cpu: "1" });
+  });
+});
+
+describe("validating webhooks are asked at once", () => {
+  it("all of them, and the request waits for all", async () => {
+    await hooks.configure("validating", "a", { path: "a" }, { path: "b" });
+    let open = 0;
+    let most = 0;
+    const late: (() => void)[] = [];
+    const wait = () => {
+      most = Math.max(most, ++open);
+      if (open === 2) for (const answer of late) answer();
+      return {};
+    };
+    hooks.on("a", wait);
+    hooks.on("b", wait);
+    await made.create("configmaps/one", {});
+    expect(most).toBe(2);
+  });
+});
+
+describe("a client does not wait for ever", () => {
+  it.each(["mutating", "validating"] as const)("%s webhooks may take as long as it does, also those that can be ignored", async (kind) => {
+    await hooks.configure(kind, "a", { path: "silent", failurePolicy: "Ignore" });
+    hooks.on("silent", () => ({ raw: undefined }));
+    const over = () => new Error("too late");
+    await expect(made.create("configmaps/one", {}, { deadline: { until: performance.now() + 50, over } })).rejects.toThrow("too late");
+    expect(made.has("configmaps/one")).toBe(false);
+  });
+});

@@ -1,0 +1,202 @@
+import type { ServerResponse } from "node:http";
+import { createSecureServer } from "node:http2";
+import { createServer as createSafeServer, type ServerOptions } from "node:https";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { gzipSync } from "node:zlib";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { ALTERNATIVE_NAMES, writeNames } from "../../../api/kinds/certificates/names.js";
+import { type Certificates, type KeyAndCert, generateCertificates } from "../../../server/auth/ca.js";
+import { createWebhookClient, WebhookConfigError } from "../../../server/webhooks/client.js";
+import { authority, issue } from "../../support/pki.js";
+
+const YEAR = 365 * 24 * 3600_000;
+const base64 = (...pems: string[]): string => Buffer.from(pems.join("\n")).toString("base64");
+const broken = (why: string): string => `unexpected error when reading response body. Please retry. Original error: ${why}`;
+const untrusted = (why: string): string => `Post "URL": tls: failed to verify certificate: x509: ${why}`;
+
+/** A certificate without an authority, for the address or for nobody. */
+function selfSigned(name: string, isNamed: boolean): KeyAndCert {
+  const names = writeNames({ dns: [], email: [], uri: [], ip: isNamed ? [Buffer.from([127, 0, 0, 1])] : [] });
+  return issue(name, { from: Date.now() - YEAR, until: Date.now() + YEAR, purposes: [], extensions: names ? [{ type: ALTERNATIVE_NAMES, value: names }] : [] });
+}
+
+describe("webhooks that misbehave get the errors of kube-apiserver", () => {
+  const client = createWebhookClient((_, __, port) => ({ host: "127.0.0.1", port }));
+  const servers: Server[] = [];
+  const asked: (string | undefined)[] = [];
+  let good: Certificates;
+  let other: Certificates;
+  let port: number;
+
+  /** How the main server answers, by the first part of the path. */
+  const ways: Record<string, (response: ServerResponse) => unknown> = {
+    loop: (response) => response.writeHead(307, { location: "/loop" }).end(),
+    away: (response) => response.writeHead(307, { location: "ftp://example.com/x" }).end(),
+    nowhere: (response) => response.writeHead(307, { location: "https://127.0.0.1:1/x" }).end(),
+    lost: (response) => response.writeHead(307, { location: "https://a:b/" }).end(),
+    much: (response) => pour(response.writeHead(200), Buffer.from(`{"a":"${"x".repeat(1024 * 1024)}"}`)),
+    words: (response) => pour(response, Buffer.alloc(1024 * 1024, "x")),
+    blank: (response) => pour(response, Buffer.alloc(1024 * 1024, " "), "yes"),
+    refusal: (response) => pour(response.writeHead(500, { "content-type": "text/plain" }), Buffer.alloc(1024 * 1024, "no ")),
+    packed: (response) => response.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync("unpacked")),
+    bomb: (response) => response.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync(`{"a":"${"x".repeat(50 * 1024 * 1024)}"}`)),
+    unpacked: (response) => response.writeHead(200, { "content-encoding": "gzip" }).end("plain text"),
+    cut: (response) => response.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync("unpacked").subarray(0, 20)),
+    nothing: (response) => response.writeHead(200, { "content-encoding": "gzip" }).end(),
+    head: (response) => response.writeHead(200, { "x-much": "x".repeat(1024 * 1024) }).end("yes"),
+    marked: (response) => response.end("\ufeffyes"),
+  };
+  /** 30 MB, as fast as they are taken. */
+  function pour(response: ServerResponse, part: Buffer, last = ""): void {
+    let left = (30 * 1024 * 1024) / part.length;
+    const go = (): void => {
+      while (left-- > 0) if (!response.write(part)) return void response.once("drain", go);
+      response.end(last);
+    };
+    go();
+  }
+
+  async function listen(server: Server): Promise<number> {
+    servers.push(server);
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    return (server.address() as AddressInfo).port;
+  }
+  const safely = ({ key, cert }: KeyAndCert, more: ServerOptions = {}): Promise<number> =>
+    listen(
+      createSafeServer({ key, cert, ...more }, ({ url = "" }, response) => {
+        asked.push(url);
+        const way = ways[url.split(/[/?]/)[1] as string];
+        if (way) way(response);
+        else response.end("yes");
+      }),
+    );
+  const raw = (answer: (socket: Socket) => unknown): Promise<number> => listen(createServer((socket) => void answer(socket.on("error", () => {}))));
+
+  const ask = async (path: string, to = port, caBundle = base64(good.ca.cert)): Promise<string> => {
+    const url = `https://127.0.0.1:${to}/${path}`;
+    const said = await client.post({ url, caBundle }, "{}", 20).catch((error: Error) => error.message);
+    return said.replace(`${url}?timeout=20s`, "URL").replace(/\d{4}-[-\d]+T[\d:]+Z/g, "TIME");
+  };
+
+  beforeAll(async () => {
+    good = await generateCertificates(["localhost"], ["127.0.0.1"], Date.now());
+    other = await generateCertificates(["example.com"], ["10.0.0.1"], Date.now());
+    port = await safely(good.server);
+  });
+  afterAll(async () => {
+    client.close();
+    await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
+  });
+
+  it.each([
+    ["loop", 'Post "/loop": stopped after 10 redirects'],
+    ["away", 'Post "ftp://example.com/x": unsupported protocol scheme "ftp"'],
+    ["nowhere", 'Post "https://127.0.0.1:1/x": dial tcp 127.0.0.1:1: connect: connection refused'],
+    ["lost", 'Post "URL": failed to parse Location header "https://a:b/": parse "https://a:b/": invalid URL'],
+    ["much", broken("more than 4718592 bytes")],
+    ["words", "x".repeat(16 * 1024)],
+    ["blank", "yes"],
+    ["refusal", `an error on the server ("${"no ".repeat(683).slice(0, 2048).trim()}") has prevented the request from succeeding`],
+    ["packed", "unpacked"],
+    ["bomb", broken("more than 4718592 bytes")],
+    ["unpacked", broken("gzip: invalid header")],
+    ["cut", broken("unexpected EOF")],
+    ["nothing", "0-length response with status code: 200 and content type: application/json"],
+    ["head", 'Post "URL": net/http: HTTP/1.x transport connection broken: net/http: server response headers exceeded 1048576 bytes; aborted'],
+    ["marked", "yes"],
+  ])("%s", async (path, expected) => {
+    asked.length = 0;
+    expect(await ask(path)).toBe(expected);
+    expect(asked).toHaveLength(path === "loop" ? 10 : 1);
+  });
+
+  it.each([
+    ["", "/"],
+    ["/a//b/", "/a/b"],
+    ["/a/../b/./c", "/b/c"],
+    ["/%61%2fb c!é", "/a/b%20c%21%C3%A9"],
+  ])("the path %j is asked as %j", async (path, expected) => {
+    asked.length = 0;
+    await client.post({ url: `https://127.0.0.1:${port}${path}`, caBundle: base64(good.ca.cert) }, "{}", 5);
+    expect(asked).toEqual([`${expected}?timeout=5s`]);
+  });
+
+  it("certificates are judged in Go's order and words", async () => {
+    const old = await generateCertificates([], ["10.0.0.1"], Date.now() - 11 * YEAR);
+    const young = await generateCertificates([], ["127.0.0.1"], Date.now() + YEAR);
+    const [alone, unnamed] = [selfSigned("CN=hook", true), selfSigned("CN=127.0.0.1", false)];
+    const aloneAt = await safely(alone);
+    const made = `"x509: ECDSA verification failure" while trying to verify candidate authority certificate "mockube-ca"`;
+    expect([
+      await ask("", await safely(old.server), base64(old.ca.cert)),
+      await ask("", await safely(young.server), base64(young.ca.cert)),
+      await ask("", await safely(other.server), base64(other.ca.cert)),
+      await ask("", await safely(unnamed), base64(unnamed.cert)),
+      await ask("", aloneAt, ""),
+      await ask("", port, base64(other.ca.cert)),
+    ]).toEqual([
+      untrusted("certificate has expired or is not yet valid: current time TIME is after TIME"),
+      untrusted("certificate has expired or is not yet valid: current time TIME is before TIME"),
+      untrusted("certificate is valid for 10.0.0.1, not 127.0.0.1"),
+      untrusted("certificate relies on legacy Common Name field, use SANs instead"),
+      untrusted("certificate signed by unknown authority"),
+      untrusted(`certificate signed by unknown authority (possibly because of ${made})`),
+    ]);
+    // a bundle may hold the certificate itself, and others
+    expect([await ask("", aloneAt, base64(alone.cert)), await ask("", port, base64(good.server.cert))]).toEqual(["yes", "yes"]);
+    expect(await ask("", port, base64("some words", other.ca.cert, good.ca.cert))).toBe("yes");
+  });
+
+  it("a certificate may have the name of its authority, as those of Knative do", async () => {
+    const [ca, stranger] = [authority("CN=hook"), authority("CN=hook")];
+    // subjectAltName with the address 127.0.0.1
+    const extensions = [{ type: "2.5.29.17", value: Buffer.from("300687047f000001", "hex") }];
+    const [server, ofClient] = await Promise.all(["server", "client"].map((purpose) => safely(issue("CN=hook", { purposes: [purpose], extensions }, ca))));
+    expect(await ask("", server, base64(ca.cert))).toBe("yes");
+    expect(await ask("", server, base64(stranger.cert))).toContain("certificate signed by unknown authority");
+    expect(await ask("", ofClient, base64(ca.cert))).toContain("incompatible key usage");
+  });
+
+  it("a bundle without certificates leaves nobody to ask", async () => {
+    const failure = await client.post({ url: "https://127.0.0.1:1", caBundle: base64("no PEM") }, "{}", 1).catch((error: unknown) => error);
+    expect(failure).toBeInstanceOf(WebhookConfigError);
+    expect((failure as Error).message).toBe("unable to load root certificates: unable to parse bytes as PEM block");
+  });
+
+  it("connections that come to nothing", async () => {
+    const wantsMore = { requestCert: true, rejectUnauthorized: true, ca: good.ca.cert };
+    expect([
+      await ask("", await raw((socket) => socket.resume().end())),
+      await ask("", await raw((socket) => socket.on("data", () => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n")))),
+      (await ask("", await raw((socket) => socket.on("data", () => socket.resetAndDestroy())))).replace(/:\d+/g, ":PORT"),
+      await ask("", await safely(good.server, wantsMore)),
+    ]).toEqual([
+      'Post "URL": EOF',
+      'Post "URL": http: server gave HTTP response to HTTPS client',
+      'Post "URL": read tcp 127.0.0.1:PORT->127.0.0.1:PORT: read: connection reset by peer',
+      'Post "URL": remote error: tls: certificate required',
+    ]);
+  });
+
+  it("HTTP/2 is for webhooks on this machine that speak nothing else", async () => {
+    const { key, cert } = generateCertificates(["hook.default.svc"], ["127.0.0.1"], Date.now()).server;
+    const modern = createSecureServer({ key, cert, allowHTTP1: false }, (request, response) => {
+      if (request.url.startsWith("/wait")) response.write("{");
+      else if (!request.url.startsWith("/hang")) response.end(`${request.method} ${request.url}`);
+    });
+    const at = await listen(modern.on("sessionError", () => {}));
+    const service = { namespace: "default", name: "hook", port: at };
+    const post = (to: object, seconds: number) => client.post({ caBundle: base64(cert), ...to }, "{}", seconds).catch((error: Error) => error.message);
+    expect([
+      await post({ url: `https://127.0.0.1:${at}/a` }, 20),
+      await post({ url: `https://127.0.0.1:${at}/hang` }, 0.3),
+      await post({ url: `https://127.0.0.1:${at}/wait` }, 0.3),
+      await post({ service }, 20),
+    ]).toEqual([
+      "POST /a?timeout=20s",
+      `Post "https://127.0.0.1:${at}/hang?timeout=1s": context deadline exceeded`,
+      broken("context deadline exceeded"),
+      `Post "https://hook.default.svc:${at}/?timeout=20s": remote error: tls: no application protocol`,
+    ]);
+  });
+});

@@ -1,0 +1,221 @@
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { type OpenedStore, openStore } from "../../../storage/index.js";
+import { type Database, type SqliteDriver, driver } from "../../../storage/sqlite/driver.js";
+import { openFolding } from "./folding.js";
+import { contents, put, scratch } from "../helpers.js";
+import { waitFor } from "../../support/wait-for.js";
+
+/** More than a WAL keeps, on a disk that is full, before it goes back into the file. */
+const LARGE = "x".repeat(300_000);
+
+let folder: ReturnType<typeof scratch>;
+let stores: OpenedStore[];
+beforeEach(() => {
+  folder = scratch();
+  stores = [];
+});
+afterEach(async () => {
+  for (const store of stores) await store.close();
+  folder.remove();
+});
+
+function open(file: string, sqlite?: SqliteDriver): { readonly store: OpenedStore; readonly notices: readonly string[] } {
+  const notices: string[] = [];
+  const store = openFolding(file, { sqlite, onNotice: (notice) => notices.push(notice) });
+  stores.push(store);
+  return { store, notices };
+}
+const stateOf = (store: OpenedStore): string[] => contents(store.list("/").entries);
+
+/** What `kill -9` leaves at this moment: the files as they are. */
+function killed(file: string, name: string): string {
+  mkdirSync(folder.path(name));
+  const copy = path.join(folder.path(name), "store.db");
+  for (const end of ["", "-wal"]) if (existsSync(file + end)) copyFileSync(file + end, copy + end);
+  return copy;
+}
+
+async function closedCopy(file: string, key: string): Promise<string> {
+  const store = openStore({ file });
+  await put(store, key);
+  await store.close();
+  const copy = folder.path(`copy of ${key.slice(1)}`);
+  copyFileSync(file, copy);
+  return copy;
+}
+
+describe("storage: a copy is put in the place of a file whose process was killed", () => {
+  it("the store is what the copy holds, and the WAL of the other file goes aside", async () => {
+    const file = folder.path("a.db");
+    const copy = await closedCopy(file, "/a");
+    const { store } = open(file);
+    for (let i = 0; i < 50; i++) await put(store, `/later/${i}`);
+    await put(store, "/a", "changed");
+    const left = killed(file, "killed");
+    copyFileSync(copy, left);
+    const { store: back, notices } = open(left);
+    expect(stateOf(back)).toEqual(["/a=v@2"]);
+    expect(notices).toEqual([`${left} was put in the place of another file: what store.db-wal had for that one is in ${left}-wal-old now`]);
+    await put(back, "/b");
+    await back.close();
+    expect(readdirSync(path.dirname(left)).sort()).toEqual(["store.db", "store.db-wal-old"]);
+    expect(open(left).notices).toEqual([]);
+  });
+
+  it("also where the copy was made by VACUUM, or while the store was in use", async () => {
+    const file = folder.path("a.db");
+    await closedCopy(file, "/a");
+    const { store } = open(file);
+    await put(store, "/b");
+    store.copyTo(folder.path("vacuumed"));
+    const running = killed(file, "running");
+    await put(store, "/c", LARGE);
+    await put(store, "/d");
+    for (const [name, copy, expected] of [
+      ["1", folder.path("vacuumed"), ["/a=v@2", "/b=v@3"]],
+      ["2", running, ["/a=v@2"]],
+    ] as const) {
+      const left = killed(file, name);
+      copyFileSync(copy, left);
+      const { store: back, notices } = open(left);
+      expect(stateOf(back)).toEqual(expected);
+      expect(notices[0]).toContain("was put in the place of another file");
+    }
+  });
+});
+
+describe("storage: a file that was copied alone while it was in use", () => {
+  const alone = (name: string): string => {
+    copyFileSync(folder.path("a.db"), folder.path(name));
+    return folder.path(name);
+  };
+
+  it("has what was there soon after the store was made, and tells from when on something is missing", async () => {
+    const { store } = open(folder.path("a.db"));
+    await put(store, "/a");
+    await store.compact(store.revision);
+    await waitFor(() => expect(readFileSync(folder.path("a.db")).includes("v@2")).toBe(true));
+    await put(store, "/b");
+    const { store: copy, notices } = open(alone("copy.db"));
+    expect(stateOf(copy)).toEqual(["/a=v@2"]);
+    expect(notices).toEqual([expect.stringMatching(/copy\.db was copied while mockube ran, without copy\.db-wal: what was written after 20.*Z is missing\. /)]);
+    await put(copy, "/c");
+    await copy.close();
+    expect(open(folder.path("copy.db")).notices).toEqual([]);
+  });
+
+  it("is refused, and left as it is, while nothing is in it", async () => {
+    const { store } = open(folder.path("a.db"));
+    await put(store, "/a");
+    const copy = alone("copy.db");
+    const before = readFileSync(copy);
+    expect(() => open(copy)).toThrow(
+      /copy\.db was copied while mockube ran, without copy\.db-wal, and nothing is in it: copy the whole folder while mockube is stopped/,
+    );
+    // SQLite's header can say that the file was closed
+    expect(readFileSync(copy).subarray(100).equals(before.subarray(100))).toBe(true);
+    expect(() => open(copy)).toThrow("nothing is in it");
+  });
+
+  it("is refused where the copy was made of two states", async () => {
+    const { store } = open(folder.path("a.db"));
+    const write = (content: string) => Promise.all(Array.from({ length: 500 }, (_, i) => put(store, `/${i}/${"k".repeat(200)}`, content)));
+    await write("1");
+    await put(store, "/large", LARGE);
+    const early = readFileSync(folder.path("a.db"));
+    await write("2");
+    await put(store, "/large", LARGE);
+    const late = readFileSync(folder.path("a.db"));
+    const cut = 20 * 8192;
+    writeFileSync(folder.path("torn.db"), Buffer.concat([early.subarray(0, cut), late.subarray(cut)]));
+    expect(() => open(folder.path("torn.db"))).toThrow(/torn\.db is damaged: .* Put a copy of it back/);
+  });
+});
+
+describe("storage: a process that is killed between any two steps", () => {
+  it.each(["a file that was there", "a new file"])("leaves files that go together, with all that was answered: %s", async (kind) => {
+    const file = folder.path("a.db");
+    const before = kind === "a new file" ? undefined : await closedCopy(file, "/a");
+    const moments: { readonly left: string; readonly answered: number }[] = [];
+    let answered = 0;
+    const moment = (): void => void moments.push({ left: killed(file, String(moments.length)), answered });
+    /** Stops after each thing that SQLite is asked to do. */
+    const watched = (db: Database): Database => {
+      const { exec, pragma, prepare } = db;
+      const then =
+        <A extends unknown[], T>(work: (...args: A) => T, self: unknown) =>
+        (...args: A): T => {
+          const result = work.apply(self, args);
+          moment();
+          return result;
+        };
+      db.exec = then(exec, db);
+      db.pragma = then(pragma, db);
+      db.prepare = (sql) => {
+        const statement = prepare.call(db, sql);
+        if (/^(INSERT|UPDATE|COMMIT)/.test(sql)) statement.run = then(statement.run, statement);
+        return statement;
+      };
+      return db;
+    };
+    const { store } = open(file, { ...driver(), open: (name) => watched(driver().open(name)) });
+    for (const content of ["1", LARGE, "3"]) {
+      await put(store, "/b", content);
+      answered = store.revision;
+    }
+    await store.close();
+    moment();
+    expect(moments.length).toBeGreaterThan(20);
+    for (const { left, answered: revision } of moments) {
+      const copied = killed(left, `${path.basename(path.dirname(left))}-copied`);
+      const { store: again, notices } = open(left);
+      expect(notices).toEqual([]);
+      expect(again.revision).toBeGreaterThanOrEqual(revision);
+      await again.close();
+      if (!before) continue;
+      // a copy from before is a copy there, too
+      copyFileSync(before, copied);
+      expect(stateOf(open(copied).store)).toEqual(["/a=v@2"]);
+    }
+  });
+});
+
+describe("storage: files of earlier versions, which have no seal", () => {
+  /** As such a version leaves it when it is killed. */
+  async function earlier(): Promise<string> {
+    const file = folder.path("a.db");
+    await closedCopy(file, "/a");
+    const db = driver().open(file);
+    db.pragma("journal_mode = DELETE");
+    db.exec("DROP TABLE seal");
+    db.pragma("journal_mode = WAL");
+    db.exec("INSERT INTO log VALUES (3, '/b', 3, 0, 0, CAST('old@3' AS BLOB))");
+    const left = killed(file, "earlier");
+    db.close();
+    return left;
+  }
+
+  it("open with all that is in their WAL, and have a seal from the first write on", async () => {
+    const left = await earlier();
+    const { store, notices } = open(left);
+    expect([stateOf(store), notices]).toEqual([["/a=v@2", "/b=old@3"], []]);
+    await put(store, "/c");
+    const again = killed(left, "again");
+    expect(stateOf(open(again).store)).toEqual(["/a=v@2", "/b=old@3", "/c=v@4"]);
+    const strange = killed(left, "strange");
+    copyFileSync(folder.path("copy of a"), strange);
+    expect(stateOf(open(strange).store)).toEqual(["/a=v@2"]);
+  });
+
+  it("are refused where their WAL has damaged them", async () => {
+    const left = await earlier();
+    const other = folder.path("other.db");
+    const store = openStore({ file: other });
+    for (let i = 0; i < 300; i++) await put(store, `/${i}`, "x".repeat(500));
+    await store.close();
+    copyFileSync(other, left);
+    expect(() => open(left)).toThrow(/store\.db is damaged: /);
+  });
+});

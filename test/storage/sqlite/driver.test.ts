@@ -1,0 +1,112 @@
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { openStore } from "../../../storage/index.js";
+import { type DriverCandidate, chooseDriver, sqliteErrorCode, type Database } from "../../../storage/sqlite/driver.js";
+import { findDrivers } from "../drivers.js";
+import { contents, put, remove, scratch } from "../helpers.js";
+
+const drivers = findDrivers();
+
+let folder: ReturnType<typeof scratch>;
+beforeEach(() => {
+  folder = scratch();
+});
+afterEach(() => folder.remove());
+
+describe("which SQLite", () => {
+  const works: DriverCandidate["find"] = () => drivers[0].open;
+  const isMissing = (name: string) => (): never => {
+    throw new Error(`Cannot find module '${name}'\nRequire stack:\n- x`);
+  };
+
+  it("is the first that works: a package can be missing, or its binary", () => {
+    const unloadable = () => () => {
+      throw new Error("was compiled against a different Node.js version");
+    };
+    const rest = [{ name: "libsql", find: works }] as const;
+    expect(chooseDriver([{ name: "better-sqlite3", find: works }, ...rest]).name).toBe("better-sqlite3");
+    expect(chooseDriver([{ name: "better-sqlite3", find: isMissing("better-sqlite3") }, ...rest]).name).toBe("libsql");
+    expect(chooseDriver([{ name: "better-sqlite3", find: unloadable }, ...rest]).name).toBe("libsql");
+  });
+
+  it("can be none: the error says what to do", () => {
+    expect(() => chooseDriver([{ name: "libsql", find: isMissing("libsql") }])).toThrow(
+      /^there is no SQLite here: use Node 22\.13 or newer, which has its own, or install mockube again with its optional packages \(Cannot find module 'libsql'\)$/,
+    );
+  });
+});
+
+describe.each(drivers)("SQLite as $name has it", (sqlite) => {
+  it("files that are locked, damaged or somebody else's are told from each other", async () => {
+    const codeOfOpening = (file: string): unknown => {
+      try {
+        openStore({ file, sqlite });
+        return undefined;
+      } catch (error) {
+        return (error as { code?: unknown }).code;
+      }
+    };
+    const file = folder.path("a.db");
+    await openStore({ file, sqlite }).close();
+    const other = sqlite.open(file);
+    other.exec("BEGIN EXCLUSIVE");
+    expect(codeOfOpening(file)).toBe("locked");
+    other.exec("ROLLBACK; DROP TABLE log");
+    other.close();
+    expect(codeOfOpening(file)).toBe("corrupt");
+    let db: Database | undefined;
+    try {
+      db = sqlite.open(folder.path("."));
+      db.exec("SELECT * FROM sqlite_schema");
+    } catch (error) {
+      expect(sqliteErrorCode(error)).toBe("SQLITE_CANTOPEN");
+    }
+    expect(db).toBeUndefined();
+  });
+
+  it("a transaction that fails is taken back", () => {
+    const db = sqlite.open(":memory:");
+    db.exec("CREATE TABLE t (x); BEGIN");
+    expect(db.inTransaction).toBe(true);
+    db.exec("INSERT INTO t VALUES (1); ROLLBACK");
+    expect([db.inTransaction, db.prepare("SELECT count(*) FROM t").pluck().get()]).toEqual([false, 0]);
+    db.close();
+  });
+
+  it("rows are objects, lists or single values, and bytes are a Buffer", () => {
+    const db = sqlite.open(":memory:");
+    db.exec("CREATE TABLE t (n, b); INSERT INTO t VALUES (1, x'0aff'), (2, NULL)");
+    const all = () => db.prepare("SELECT n, b FROM t ORDER BY n");
+    const bytes = Buffer.from([10, 255]);
+    expect([all().get(), all().all()]).toEqual([
+      { n: 1, b: bytes },
+      [
+        { n: 1, b: bytes },
+        { n: 2, b: null },
+      ],
+    ]);
+    expect([all().raw().get(), all().raw().all()[1]]).toEqual([
+      [1, bytes],
+      [2, null],
+    ]);
+    expect([all().pluck().get(), all().pluck().all()]).toEqual([1, [1, 2]]);
+    expect(db.prepare("SELECT n FROM t WHERE n > ?").pluck().get(2)).toBeUndefined();
+    db.pragma("user_version = 3");
+    expect(db.pragma("user_version", { simple: true })).toBe(3);
+    db.close();
+  });
+
+  it("what cannot be read together is read one by one", async () => {
+    const file = folder.path("a.db");
+    const first = openStore({ file, sqlite });
+    const texts = ["plain", "two\nlines", "\x1e", "한국어", "🙂", "\ufffd"];
+    for (const [i, text] of texts.entries()) await put(first, `/${i}`, text);
+    await put(first, "/0", "changed");
+    await remove(first, "/1");
+    const { revision } = first;
+    const before = contents(first.list("/").entries);
+    await first.close();
+    const second = openStore({ file, sqlite });
+    expect([second.revision, contents(second.list("/").entries)]).toEqual([revision, before]);
+    await second.close();
+  });
+});

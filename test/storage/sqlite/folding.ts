@@ -1,0 +1,18 @@
+import type { OpenedStore } from "../../../storage/index.js";
+import { LogStore } from "../../../storage/log-store.js";
+import { SqliteLog } from "../../../storage/sqlite/log.js";
+import { type OpenOptions, openDatabase } from "../../../storage/sqlite/open.js";
+import { schema } from "../../../storage/sqlite/schema.js";
+
+/** A store whose WAL goes back into its file every few writes, as on a disk that is full. */
+export function openFolding(file: string, options: OpenOptions = {}): OpenedStore {
+  const database = openDatabase(file, schema, options);
+  if (database.wal) database.wal.isDiskFull = true;
+  return new LogStore(new SqliteLog(database), {
+    name: file,
+    ring: { events: 10, bytes: 1000 },
+    onWatcherError(error) {
+      throw error;
+    },
+  });
+}

@@ -1,0 +1,19 @@
+import { APPLICATION_ID } from "../../../storage/sqlite/schema.js";
+import { sqliteErrorCode, driver } from "../../../storage/sqlite/driver.js";
+
+// Another process, for the file named on the command line. "read": says how that goes. "newer": leaves what a mockube of later does when it is killed.
+const [file, what] = process.argv.slice(2);
+const db = driver().open(file);
+if (what === "read") {
+  try {
+    db.prepare("SELECT 1 FROM log").pluck().get();
+    console.log("open");
+  } catch (error) {
+    console.log(sqliteErrorCode(error));
+  }
+} else {
+  db.exec(
+    `PRAGMA application_id = ${APPLICATION_ID}; PRAGMA user_version = 9; PRAGMA journal_mode = WAL; CREATE TABLE later (x); INSERT INTO later VALUES (1)`,
+  );
+  process.kill(process.pid, "SIGKILL");
+}

@@ -1,0 +1,82 @@
+import { existsSync } from "node:fs";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { type OpenedStore, openStore } from "../../../storage/index.js";
+import { type Database, driver } from "../../../storage/sqlite/driver.js";
+import { FileReserve } from "../../../storage/sqlite/reserve.js";
+import { contents, put, remove, scratch } from "../helpers.js";
+import { waitFor } from "../../support/wait-for.js";
+
+let folder: ReturnType<typeof scratch>;
+let store: OpenedStore;
+let db: Database;
+let file: string;
+
+/** A disk that has room for so many more pages of the file. What the reserve gives up is room for 64. */
+const leave = (pages: number): void => void db.pragma(`max_page_count = ${(db.pragma("page_count", { simple: true }) as number) + pages}`);
+const isFull = { code: "full", message: expect.stringContaining("there is no space left on the disk") };
+
+beforeEach(async () => {
+  folder = scratch();
+  file = folder.path("a.db");
+  const open = (name: string): Database => {
+    db = driver().open(name);
+    return db;
+  };
+  const { spend } = FileReserve.prototype;
+  vi.spyOn(FileReserve.prototype, "spend").mockImplementation(function (this: FileReserve) {
+    const isSpent = spend.call(this);
+    if (isSpent) leave(64);
+    return isSpent;
+  });
+  store = openStore({ file, sqlite: { ...driver(), open } });
+  for (let i = 0; i < 20; i++) await put(store, `/${i}`, "x".repeat(1000));
+  await store.compact(store.revision);
+  await waitFor(() => expect(existsSync(`${file}-reserve`)).toBe(true));
+});
+/** The disk of the machine that runs the tests has room. */
+const stayFull = () => vi.spyOn(FileReserve.prototype, "refill").mockReturnValue(false);
+afterEach(async () => {
+  vi.restoreAllMocks();
+  await store.close();
+  folder.remove();
+});
+
+describe("a full disk", () => {
+  it("takes nothing new; what is there can be read, changed and deleted", async () => {
+    stayFull();
+    leave(0);
+    await expect(put(store, "/new", "x".repeat(50_000))).rejects.toMatchObject(isFull);
+    expect(existsSync(`${file}-reserve`)).toBe(false);
+    const results = await Promise.allSettled([put(store, "/1", "changed"), remove(store, "/2"), put(store, "/new")]);
+    expect(results.map(({ status }) => status)).toEqual(["fulfilled", "fulfilled", "rejected"]);
+    expect(contents(store.list("/1").entries)[0]).toMatch(/^\/1=changed/);
+    expect(store.get("/2")).toBeUndefined();
+  });
+  it("when the reserve is used up, too, refuses every write in the same words, and loses none that was answered", async () => {
+    stayFull();
+    leave(0);
+    const answered: string[] = [];
+    let refused: unknown;
+    for (let i = 0; refused === undefined && i < 10_000; i++)
+      await put(store, "/1", `${i}-${"x".repeat(20_000)}`).then(
+        () => answered.push(String(i)),
+        (error: unknown) => {
+          refused = error;
+        },
+      );
+    expect(refused).toMatchObject(isFull);
+    expect(answered.length).toBeGreaterThan(10);
+    const { revision } = store;
+    await store.close();
+    store = openStore({ file });
+    expect([store.revision, store.get("/1")?.bytes.toString().split("-")[0]]).toEqual([revision, answered.at(-1)]);
+  });
+  it("goes on by itself when there is room again, and keeps a reserve for the next time", async () => {
+    leave(0);
+    await expect(put(store, "/new", "x".repeat(50_000))).rejects.toMatchObject(isFull);
+    leave(10_000);
+    await put(store, "/new");
+    expect(store.get("/new")).toBeDefined();
+    await waitFor(() => expect(existsSync(`${file}-reserve`)).toBe(true));
+  });
+});

@@ -1,0 +1,55 @@
+import { statSync } from "node:fs";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { openStore, type Store } from "../../../storage/index.js";
+import { driver } from "../../../storage/sqlite/driver.js";
+import { contents, put, remove, scratch } from "../helpers.js";
+
+const MB = 1024 * 1024;
+
+let folder: ReturnType<typeof scratch>;
+beforeEach(() => {
+  folder = scratch();
+});
+afterEach(() => folder.remove());
+
+/** Objects of 2 KB that come and go, and one that stays. */
+async function churn(store: Store, objects: number): Promise<void> {
+  const keys = Array.from({ length: objects }, (_, i) => `/gone/${i}`);
+  await Promise.all(keys.map((key) => put(store, key, "x".repeat(2000))));
+  await put(store, "/stays");
+  await Promise.all(keys.map((key) => remove(store, key)));
+}
+
+describe("space on the disk", () => {
+  it("goes back when what needed it is compacted", async () => {
+    const file = folder.path("a.db");
+    const store = openStore({ file });
+    await churn(store, 8000);
+    await store.compact(store.revision);
+    expect(statSync(file).size).toBeLessThan(5 * MB);
+    expect(statSync(`${file}-wal`).size).toBeLessThan(10_000);
+    await store.close();
+    const again = openStore({ file });
+    expect(contents(again.list("/").entries)).toEqual([`/stays=v@${8002}`]);
+    await again.close();
+  });
+
+  it("goes back at the next start where a file could not shrink yet", async () => {
+    const file = folder.path("old.db");
+    await openStore({ file }).close();
+    const rewritten = driver().open(file);
+    rewritten.exec("PRAGMA journal_mode = DELETE; PRAGMA auto_vacuum = NONE; VACUUM; PRAGMA journal_mode = WAL");
+    rewritten.close();
+    const store = openStore({ file });
+    await churn(store, 8000);
+    await store.compact(store.revision);
+    await store.close();
+    expect(statSync(file).size).toBeGreaterThan(15 * MB);
+    const again = openStore({ file });
+    expect(contents(again.list("/").entries)).toEqual([`/stays=v@${8002}`]);
+    await churn(again, 8000);
+    await again.compact(again.revision);
+    await again.close();
+    expect(statSync(file).size).toBeLessThan(5 * MB);
+  });
+});
