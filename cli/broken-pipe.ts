@@ -1,27 +1,27 @@
 import { fstatSync } from "node:fs";
 import { print } from "./print.js";
 
-/** `head` has ended after this time. */
-const LAST_LINE_MS = 1000;
+/** Long enough for a reader such as `head` to exit. */
+const PROBE_DELAY_MS = 1000;
 
-let react = (): void => process.exit();
+let onBrokenPipe = (): void => process.exit();
 
 /** Ends the command without an error when its output is no longer read, as in `mockube why pod/web-0 | head -1`. */
-export function endWhenUnread(): void {
+export function exitOnBrokenPipe(): void {
   for (const stream of [process.stdout, process.stderr])
     stream.on("error", (error: NodeJS.ErrnoException) => {
       if (error.code !== "EPIPE") throw error;
-      react();
+      onBrokenPipe();
     });
 }
 
-/** For a command that must stop in order: resolves when its output is no longer read. */
-export const untilUnread = (): Promise<void> =>
+/** For a command that must shut down gracefully: resolves when its output is no longer read. */
+export const untilBrokenPipe = (): Promise<void> =>
   new Promise((resolve) => {
-    react = resolve;
+    onBrokenPipe = resolve;
   });
 
 /** Prints an empty line after the last output, because only a write shows that the reader of a pipe has ended. */
-export function sayLastLine(): void {
-  if (fstatSync(1).isFIFO()) setTimeout(() => print(""), LAST_LINE_MS).unref();
+export function probePipe(): void {
+  if (fstatSync(1).isFIFO()) setTimeout(() => print(""), PROBE_DELAY_MS).unref();
 }

@@ -1,6 +1,6 @@
 /** The commands in the order of the help. Each is loaded on demand, so that it does not wait for the others. */
 import type { Command } from "commander";
-import { CliError } from "../client/user-error.js";
+import { UserError } from "../client/user-error.js";
 import { warn } from "./print.js";
 
 type LoadCommand = () => Promise<Command>;
@@ -27,16 +27,16 @@ const COMMANDS: Readonly<Record<string, LoadCommand>> = {
   import: async () => (await import("./data/import.js")).importCommand(),
   record: async () => (await import("./data/record.js")).recordCommand(),
   dns: async () => (await import("./dns/index.js")).dnsCommand(),
-  "envtest-assets": async () => (await import("../testing/envtest/assets.js")).envtestAssetsCommand(),
+  "envtest-assets": async () => (await import("./envtest-assets.js")).envtestAssetsCommand(),
 };
 
 /** An empty argument is usually an unset shell variable. As a name it could select every object, and as a folder the working directory. */
 function refuseEmptyArguments(_top: Command, command: Command): void {
-  if (command.opts().state === "") throw new CliError("--state may not be empty");
+  if (command.opts().state === "") throw new UserError("--state may not be empty");
   for (const [i, argument] of command.registeredArguments.entries()) {
     // the user's own command is passed on as it is
     if (!argument.required || argument.name() === "command") continue;
-    if ([command.processedArgs[i]].flat().includes("")) throw new CliError(`<${argument.name()}> may not be empty`);
+    if ([command.processedArgs[i]].flat().includes("")) throw new UserError(`<${argument.name()}> may not be empty`);
   }
 }
 

@@ -2,13 +2,14 @@ import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import path from "node:path";
 import { Command } from "commander";
-import type { Cluster } from "../cluster/index.js";
-import { pointToKubeconfig } from "../cluster/identity/environment.js";
+import { environmentFor } from "../cluster/identity/environment.js";
 import { keepFolder, removeFolder, temporaryFolder } from "../cluster/state/temporary/index.js";
-import { type AuditFlags, addAuditFlags, auditLog } from "./audit.js";
+import { addAuditFlags } from "./audit.js";
+import { type AuditFlags, openAuditLog } from "../cluster/options/audit-log.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
-import { CliError } from "../client/user-error.js";
-import { addClusterFlags, type ClusterFlags, SHORTEST_STOP_MS } from "./flags.js";
+import { UserError } from "../client/user-error.js";
+import { addClusterFlags, type ClusterFlags } from "./flags.js";
+import { SHORTEST_STOP_MS } from "../cluster/options/index.js";
 import { makeFolder } from "../cluster/state/make-folder.js";
 import { programsOf } from "./images.js";
 import { withPools } from "./node-pools.js";
@@ -46,7 +47,7 @@ Examples:
 async function exec(words: string[], given: ClusterFlags & AuditFlags & DataFlags & { readonly keepOnFailure?: boolean }): Promise<void> {
   const flags = await withPools(given);
   if (flags.exportOnExit) await makeFolder(path.resolve(flags.exportOnExit));
-  const audit = await auditLog(flags, warn);
+  const audit = await openAuditLog(flags, warn);
   const { startCluster } = await import("../cluster/index.js");
   const { keepOnFailure, kubernetesVersion, environment, nodes, pace, images, authorization, clock, from } = flags;
   const folder = temporaryFolder(keepOnFailure ? "mockube-kept-" : undefined);
@@ -89,13 +90,6 @@ async function exec(words: string[], given: ClusterFlags & AuditFlags & DataFlag
   warn(`the command failed. Its cluster is in ${folder}; to open it: ${open}`);
 }
 
-/** The environment in which a command finds the cluster. */
-export function environmentFor({ url, token, dnsPort }: Cluster, kubeconfig: string): NodeJS.ProcessEnv {
-  const env = { ...process.env, MOCKUBE_URL: url, MOCKUBE_TOKEN: token, MOCKUBE_DNS: `127.0.0.1:${dnsPort}` };
-  pointToKubeconfig(env, kubeconfig);
-  return env;
-}
-
 /** Runs the command with this process's stdin, stdout and stderr. Signals are passed to it, and its exit code is returned. */
 export function runInTerminal([command = "", ...args]: readonly string[], env: NodeJS.ProcessEnv, cwd?: string): Promise<number> {
   return new Promise((resolve, reject) => {
@@ -105,7 +99,7 @@ export function runInTerminal([command = "", ...args]: readonly string[], env: N
     const done = (): void => void process.off("SIGINT", forward).off("SIGTERM", forward);
     child.on("error", (error: NodeJS.ErrnoException) => {
       done();
-      reject(new CliError(error.code === "ENOENT" ? `${command}: command not found` : `${command}: ${error.message}`, error.code === "ENOENT" ? 127 : 126));
+      reject(new UserError(error.code === "ENOENT" ? `${command}: command not found` : `${command}: ${error.message}`, error.code === "ENOENT" ? 127 : 126));
     });
     child.on("exit", (code, signal) => {
       done();

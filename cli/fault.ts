@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import { FAULT_TYPES, OTHER_FAULT_TYPES, REQUEST_FAULT_TYPES } from "../server/faults/options.js";
-import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { print, tell } from "./print.js";
 
 interface FaultRow {

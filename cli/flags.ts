@@ -6,7 +6,7 @@ import { normalizeHost } from "../cluster/identity/certificate-names.js";
 import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, PACES } from "../cluster/options/index.js";
 import { PODS_MODES, type PodsMode } from "../dns/plugins/kubernetes/answer.js";
 import { findRelease, KUBERNETES_VERSIONS, NEWEST } from "../api/kinds/releases/index.js";
-import { CliError } from "../client/user-error.js";
+import { UserError } from "../client/user-error.js";
 import { addImageFlag, type ImageFlags } from "./images.js";
 
 /** The default folder of a cluster. */
@@ -32,9 +32,6 @@ export interface DnsFlags {
   readonly grpcPlaintext?: boolean;
   readonly dnsExtra?: Readonly<Partial<Record<PodsMode, number>>>;
 }
-
-/** The shortest graceful stop when a command such as `kubectl get -w` may be watching (ClusterOptions.shortestStopMs). */
-export const SHORTEST_STOP_MS = 250;
 
 /** A list of names, separated by commas. */
 export const names = (text: string): readonly string[] =>
@@ -124,7 +121,7 @@ function extraPorts(text: string): Partial<Record<PodsMode, number>> {
 }
 
 export function dnsSettings({ corefile, dnsPods, dnsUpstream, dnsExtra, grpcPort, grpcPlaintext }: DnsFlags): NonNullable<ClusterOptions["dns"]> {
-  if (grpcPlaintext && grpcPort === undefined) throw new CliError("--grpc-plaintext is about --grpc-port, which is not given");
+  if (grpcPlaintext && grpcPort === undefined) throw new UserError("--grpc-plaintext is about --grpc-port, which is not given");
   const grpc = grpcPort === undefined ? undefined : { port: grpcPort, plaintext: grpcPlaintext };
   return { corefile, pods: dnsPods, upstream: dnsUpstream, grpc, extra: dnsExtra };
 }

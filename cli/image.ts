@@ -1,8 +1,9 @@
 import { Command } from "commander";
 import { canonicalImage, imageID, imageSize } from "../kubelet/identity.js";
 import { parseReference } from "../kubelet/images/reference.js";
-import { addTargetFlags, type ClusterApi, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
-import { CliError } from "../client/user-error.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
+import { UserError } from "../client/user-error.js";
 import { print, tell } from "./print.js";
 
 const NODES = "/api/v1/nodes";
@@ -52,14 +53,14 @@ const listOf = async <T>(api: ClusterApi, path: string): Promise<readonly T[]> =
 async function loadImages(names: string[], flags: LoadFlags, self: Command): Promise<void> {
   for (const name of names) {
     const reference = parseReference(name);
-    if (typeof reference === "string") throw new CliError(`${name} is no name of an image: ${reference}`);
+    if (typeof reference === "string") throw new UserError(`${name} is no name of an image: ${reference}`);
   }
   const api = await connect(kubeconfigOf(self, flags));
   const there = (await listOf<ImageNode>(api, NODES)).filter(({ status }) => (status?.nodeInfo?.osImage ?? "mockube") === "mockube");
   const asked = flags.nodes?.split(",").filter(Boolean) ?? there.map(({ metadata }) => metadata.name);
   const missing = asked.find((name) => !there.some(({ metadata }) => metadata.name === name));
-  if (missing !== undefined) throw new CliError(`no simulated node ${missing}`);
-  if (asked.length === 0) throw new CliError("the cluster has no simulated nodes");
+  if (missing !== undefined) throw new UserError(`no simulated node ${missing}`);
+  if (asked.length === 0) throw new UserError("the cluster has no simulated nodes");
   for (const node of asked) await loadInto(api, node, names);
   for (const name of names) print(`image ${canonicalImage(name)} loaded on ${asked.length === 1 ? `node ${asked[0]}` : `${asked.length} nodes`}`);
 }

@@ -4,7 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import { Command } from "commander";
 import { kubeconfigFiles } from "./target.js";
-import { CliError } from "../client/user-error.js";
+import { UserError } from "../client/user-error.js";
 import { DEFAULT_STATE } from "./flags.js";
 import { print, printFile } from "./print.js";
 import { quote } from "../testing/process/shell-quote.js";
@@ -36,11 +36,11 @@ Examples:
 }
 
 async function show({ state, path: where, kubeconfig }: KubeconfigFlags): Promise<void> {
-  if (kubeconfig !== undefined) throw new CliError("--kubeconfig is about --remove, which is not given");
+  if (kubeconfig !== undefined) throw new UserError("--kubeconfig is about --remove, which is not given");
   const file = path.resolve(state, "kubeconfig");
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "ENOENT" && error.code !== "ENOTDIR") throw error;
-    throw new CliError(`no kubeconfig in ${path.dirname(file)}: start a cluster there with \`mockube up --state ${quote(state)}\``);
+    throw new UserError(`no kubeconfig in ${path.dirname(file)}: start a cluster there with \`mockube up --state ${quote(state)}\``);
   });
   if (where) print(file);
   else printFile(text);
@@ -50,11 +50,11 @@ async function show({ state, path: where, kubeconfig }: KubeconfigFlags): Promis
 const isOwn = (file: string): boolean => path.basename(file) === "kubeconfig" && existsSync(path.join(path.dirname(file), "store.db"));
 
 async function remove({ state, path: where, kubeconfig }: KubeconfigFlags, command: Command): Promise<void> {
-  if (where) throw new CliError("--path and --remove do not go together");
+  if (where) throw new UserError("--path and --remove do not go together");
   const only = command.getOptionValueSource("state") === "cli" ? path.resolve(state) : undefined;
   const { cleanKubeconfig } = await import("../client/kubeconfig/index.js");
   if (kubeconfig !== undefined && isOwn(kubeconfig))
-    throw new CliError(`${kubeconfig} belongs to the cluster itself; to remove both, delete ${path.dirname(kubeconfig)}`);
+    throw new UserError(`${kubeconfig} belongs to the cluster itself; to remove both, delete ${path.dirname(kubeconfig)}`);
   const files = kubeconfig === undefined ? kubeconfigFiles(process.env.KUBECONFIG).filter((file) => !isOwn(file)) : [kubeconfig];
   for (const file of files.length > 0 ? files : [path.join(os.homedir(), ".kube/config")]) {
     const { contexts, current } = await cleanKubeconfig(file, only);

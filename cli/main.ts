@@ -1,9 +1,10 @@
 import { Command, CommanderError } from "commander";
 import { commandsFor } from "./commands.js";
-import { complain, complainOfBug, complainOfUsage } from "./print-error.js";
-import { CliError } from "../client/user-error.js";
+import { printError, printCrash, printUsageError } from "./print-error.js";
+import { UserError } from "../client/user-error.js";
 import { endFailedContainer } from "./images.js";
-import { endWhenUnread } from "./broken-pipe.js";
+import { exitOnBrokenPipe } from "./broken-pipe.js";
+import { print, tell, warn } from "./print.js";
 
 const program = new Command("mockube")
   .description("A Kubernetes control plane in one process: API server, controllers, volumes and DNS. It works offline.")
@@ -27,7 +28,7 @@ async function prepare(): Promise<void> {
     command
       .exitOverride()
       .showHelpAfterError("(try --help)")
-      .configureOutput({ outputError: (text) => outputError?.(text, complainOfUsage) });
+      .configureOutput({ outputError: (text) => outputError?.(text, printUsageError) });
   }
 }
 
@@ -36,25 +37,25 @@ async function main(): Promise<void> {
   // Node would print the source line of the error, and the built program is a single line
   process.on("uncaughtException", (error) => {
     if (endFailedContainer(error)) return;
-    complainOfBug(error);
+    printCrash(error);
     process.exit(1);
   });
   // the two programs that envtest starts take Go's flags, which Commander cannot parse
   const [, , name, ...words] = process.argv;
-  if (name === "kube-apiserver") return (await import("../testing/envtest/apiserver.js")).runApiServer(words);
+  if (name === "kube-apiserver") return (await import("../testing/envtest/apiserver.js")).runApiServer(words, { print, printError: tell });
   if (name === "etcd") {
-    const etcd = await (await import("../testing/envtest/etcd.js")).beginEtcd(words);
-    return (await import("../testing/envtest/host.js")).hostApiServers(etcd);
+    const etcd = await (await import("../testing/envtest/etcd.js")).beginEtcd(words, tell);
+    return (await import("../testing/envtest/host.js")).hostApiServers(etcd, warn);
   }
-  endWhenUnread();
+  exitOnBrokenPipe();
   try {
     await prepare();
     await program.parseAsync();
   } catch (error) {
     if (error instanceof CommanderError) process.exitCode = error.exitCode;
     else {
-      complain(error);
-      process.exitCode = error instanceof CliError ? error.code : 1;
+      printError(error);
+      process.exitCode = error instanceof UserError ? error.code : 1;
     }
     // a failed start may have left sockets or timers open
     process.exit();

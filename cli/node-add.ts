@@ -3,8 +3,9 @@ import type { NodePool } from "../cluster/index.js";
 import type { Node } from "../client/api.js";
 import { type NodeMachine, nodeOf, POOL, ZONES } from "../kubelet/node/pools.js";
 import { BETA_ZONE, HOSTNAME, ZONE } from "../api/kinds/core/node/labels.js";
-import { type ClusterApi, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
-import { CliError } from "../client/user-error.js";
+import { kubeconfigOf, type TargetFlags } from "./target.js";
+import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
+import { UserError } from "../client/user-error.js";
 import { number } from "./flags.js";
 import { print } from "./print.js";
 
@@ -70,7 +71,7 @@ async function poolInFile(file: string, pool: string | undefined): Promise<NodeT
   const found = pools.find(({ name }) => name === pool);
   if (found) return fromFile(found);
   const there = pools.map(({ name }) => name).join(", ");
-  throw new CliError(pool === undefined ? `say which pool of ${file} with --pool: ${there}` : `${file} has no pool ${pool}; it has ${there || "none"}`);
+  throw new UserError(pool === undefined ? `say which pool of ${file} with --pool: ${there}` : `${file} has no pool ${pool}; it has ${there || "none"}`);
 }
 
 async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
@@ -78,7 +79,7 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   if (capacity) {
     const { validateCapacity: capacityProblems } = await import("../cluster/options/node-pools.js");
     const problems = [...capacityProblems(capacity, "--capacity ")];
-    if (problems.length > 0) throw new CliError(problems);
+    if (problems.length > 0) throw new UserError(problems);
   }
   const described = nodePools === undefined ? undefined : await poolInFile(nodePools, pool);
   const api = await connect(kubeconfigOf(command, flags));
@@ -86,7 +87,7 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   const alike = all.filter(({ metadata }) => metadata.labels?.[POOL] === pool);
   if (pool !== undefined && alike.length === 0 && !described) {
     const pools = [...new Set(all.flatMap(({ metadata }) => metadata.labels?.[POOL] ?? []))].join(", ");
-    throw new CliError(`no node is in a pool ${pool}${pools && `; there are ${pools}`}. If a file describes the pool, name it with --node-pools`);
+    throw new UserError(`no node is in a pool ${pool}${pools && `; there are ${pools}`}. If a file describes the pool, name it with --node-pools`);
   }
   const { machine, zones } = described ?? (pool === undefined ? { machine: {}, zones: ZONES } : likeNewest(alike));
   const wanted = capacity ? { ...machine, capacity: { ...machine.capacity, ...capacity } } : machine;

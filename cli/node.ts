@@ -1,8 +1,9 @@
 import { Command } from "commander";
 import { objectPath } from "../client/paths.js";
 import { STOPPED } from "../kubelet/node/status.js";
-import { type ClusterApi, addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
-import { CliError } from "../client/user-error.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
+import { UserError } from "../client/user-error.js";
 import { nodeAddCommand } from "./node-add.js";
 import { print } from "./print.js";
 
@@ -75,11 +76,11 @@ async function find(api: ClusterApi, name: string): Promise<NodeSummary> {
   if (answer.code === 404) {
     const { items } = (await requireSuccess(api.ask("GET", NODES))) as { items: NodeSummary[] };
     const there = items.map((node) => node.metadata.name);
-    throw new CliError(`no node ${name}; ${there.length === 0 ? "there are none" : `there ${there.length === 1 ? "is" : "are"} ${shortened(there)}`}`);
+    throw new UserError(`no node ${name}; ${there.length === 0 ? "there are none" : `there ${there.length === 1 ? "is" : "are"} ${shortened(there)}`}`);
   }
   const node = (await requireSuccess(Promise.resolve(answer))) as NodeSummary;
   const image = node.status?.nodeInfo?.osImage;
-  if (image !== undefined && image !== "mockube") throw new CliError(`node ${name} is not simulated by mockube (it runs ${image}): it would not listen`);
+  if (image !== undefined && image !== "mockube") throw new UserError(`node ${name} is not simulated by mockube (it runs ${image}): it would not listen`);
   return node;
 }
 

@@ -1,24 +1,24 @@
 /** Error messages of commands, on standard error. */
 import { fileURLToPath } from "node:url";
 import { LinesError } from "../api/kinds/text.js";
-import { explain } from "../client/user-error.js";
+import { describeError } from "../client/user-error.js";
 import { linesOf, tell, warn } from "./print.js";
 
-/** Says why a command has failed. */
-export function complain(error: unknown): void {
-  const [first = "", ...more] = error instanceof LinesError ? error.lines : [explain(error)];
+/** Prints the error that ended a command. */
+export function printError(error: unknown): void {
+  const [first = "", ...more] = error instanceof LinesError ? error.lines : [describeError(error)];
   warn(first);
   tell(...more);
 }
 
 /** Prints an error of the command line parser. A suggestion gets a line of its own. */
-export function complainOfUsage(text: string): void {
+export function printUsageError(text: string): void {
   const [, message = "", hint] = /^(.*?)(?:\n(\(Did you mean [^\n]*\?\)))?\n?$/s.exec(text) ?? [];
   tell(message, ...(hint ? [hint] : []));
 }
 
 /** Prints an unexpected error and where it happened. */
-export function complainOfBug(error: unknown): void {
+export function printCrash(error: unknown): void {
   const { stack = "" } = error instanceof Error ? error : {};
   warn(String(error));
   // stack traces name the bundle by a fixed relative path (entry/load.ts)

@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import type { AuditEvent } from "../cluster/index.js";
-import { addTargetFlags, connect, kubeconfigOf, type TargetFlags } from "./target.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { connect } from "../client/remote/cluster-api.js";
 import { dim, green, print, printJson, red, tell } from "./print.js";
 
 interface RequestFlags extends TargetFlags {

@@ -1,18 +1,11 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
-import { CliError } from "../client/user-error.js";
+import { UserError } from "../client/user-error.js";
+import type { RunOptions } from "../testing/run/environment.js";
 import { number } from "./flags.js";
+import { warn } from "./print.js";
 
-export interface RunFlags extends TargetFlags {
-  readonly namespace?: string;
-  readonly container?: string;
-  readonly network: "host" | "pod";
-  /** The ports of this machine, by the ports of the pod. */
-  readonly port?: ReadonlyMap<number, number>;
-  readonly args: boolean;
-  readonly mounts: boolean;
-  readonly restart?: boolean;
-}
+type RunFlags = TargetFlags & RunOptions;
 
 /** `9443=19443`, or `6060` for the same number on both sides. */
 function ports(text: string, before: ReadonlyMap<number, number> = new Map()): ReadonlyMap<number, number> {
@@ -51,8 +44,8 @@ Examples:
     )
     .action(async (workload: string, words: string[], flags: RunFlags, self: Command) => {
       // options of the program would count as ours
-      if (!process.argv.includes("--")) throw new CliError(`write -- before the command: mockube run ${workload} -- COMMAND`);
+      if (!process.argv.includes("--")) throw new UserError(`write -- before the command: mockube run ${workload} -- COMMAND`);
       const { runWorkload } = await import("../testing/run/run.js");
-      process.exitCode = await runWorkload(kubeconfigOf(self, flags), workload, words, flags);
+      process.exitCode = await runWorkload(kubeconfigOf(self, flags), workload, words, flags, warn);
     });
 }

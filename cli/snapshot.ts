@@ -1,5 +1,6 @@
 import { Command } from "commander";
-import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { print, tell } from "./print.js";
 
 interface SnapshotRow {

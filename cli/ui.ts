@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { Command } from "commander";
-import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { print } from "./print.js";
 
 /** The program that opens a link in the default browser. */

@@ -8,24 +8,14 @@ import { StorageError, sqliteName } from "../storage/index.js";
 import { resolveKubernetesVersion } from "../cluster/state/version-file.js";
 import { unsupportedNodeMessage } from "../cluster/options/node-version.js";
 import { admissionSettings } from "../cluster/options/admission-config.js";
-import { type AuditFlags, addAuditFlags, auditLog } from "./audit.js";
+import { addAuditFlags } from "./audit.js";
+import { type AuditFlags, openAuditLog } from "../cluster/options/audit-log.js";
 import { missingClassesIn } from "./data/storage-classes.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
 import { whenOrphaned } from "../testing/envtest/parent.js";
-import { CliError } from "../client/user-error.js";
-import {
-  addClusterFlags,
-  addDnsFlags,
-  type ClusterFlags,
-  DEFAULT_STATE,
-  type DnsFlags,
-  dnsSettings,
-  host,
-  hosts,
-  names,
-  number,
-  SHORTEST_STOP_MS,
-} from "./flags.js";
+import { UserError } from "../client/user-error.js";
+import { addClusterFlags, addDnsFlags, type ClusterFlags, DEFAULT_STATE, type DnsFlags, dnsSettings, host, hosts, names, number } from "./flags.js";
+import { SHORTEST_STOP_MS } from "../cluster/options/index.js";
 import { makeFolder, removeEmpty } from "../cluster/state/make-folder.js";
 import { giveBackWhenIdle, restrainHeap } from "./idle.js";
 import { ignoredByOld, ignoredInMemory } from "./ignored-flags.js";
@@ -38,7 +28,7 @@ import { addServiceAccountFlags, serviceAccountOptions } from "./serviceaccounts
 import { quote } from "../testing/process/shell-quote.js";
 import { untilSignal } from "./signals.js";
 import { spinner } from "./spinner.js";
-import { sayLastLine, untilUnread } from "./broken-pipe.js";
+import { probePipe, untilBrokenPipe } from "./broken-pipe.js";
 import { addWebhookFlags, type WebhookFlags } from "./webhooks.js";
 
 interface UpFlags extends ClusterFlags, DnsFlags, ServiceAccountOptions, WebhookFlags, AuditFlags, DataFlags {
@@ -119,7 +109,7 @@ async function up(given: UpFlags, command: Command): Promise<void> {
   const signalled = untilSignal();
   const parent = process.ppid;
   const orphaned = new Promise<false>((resolve) => given.endWithParent && whenOrphaned(() => resolve(false), parent));
-  const unread = untilUnread();
+  const brokenPipe = untilBrokenPipe();
   const unsupportedNode = unsupportedNodeMessage(process.versions.node);
   if (unsupportedNode) tell(`Warning: ${unsupportedNode}`);
   const flags = await withPools(given);
@@ -127,7 +117,7 @@ async function up(given: UpFlags, command: Command): Promise<void> {
   const wanted = [!flags.memory && flags.state, flags.exportOnExit, flags.kubeconfig && path.dirname(path.resolve(flags.kubeconfig))];
   const made: string[] = [];
   for (const folder of wanted) if (folder) made.unshift(...(await makeFolder(path.resolve(folder))));
-  const audit = await auditLog(flags, warn);
+  const audit = await openAuditLog(flags, warn);
   const progress = await spinner();
   // loaded here, so that --help does not wait for it
   const { startCluster } = await import("../cluster/index.js");
@@ -168,7 +158,7 @@ async function up(given: UpFlags, command: Command): Promise<void> {
       kubeconfig: flags.kubeconfig,
       clientCaFile: flags.clientCaFile,
       tokens: flags.tokenAuthFile ? readTokenFile(await readTextFile(flags.tokenAuthFile), flags.tokenAuthFile) : undefined,
-      admission: await admissionSettings(flags.admissionControlConfigFile),
+      admission: await admissionSettings(flags.admissionControlConfigFile, warn),
       ...serviceAccountOptions(flags),
       audit: audit.settings,
       requests: false,
@@ -182,7 +172,7 @@ async function up(given: UpFlags, command: Command): Promise<void> {
     warn(...notices);
     await removeEmpty(made);
     if (error instanceof StorageError && error.code === "locked")
-      throw new CliError(
+      throw new UserError(
         `${flags.state} is in use by another mockube: stop that one, or give this one a folder and ports of its own: mockube up --state DIR --port 0 --dns-port 0`,
       );
     throw error;
@@ -199,8 +189,8 @@ async function up(given: UpFlags, command: Command): Promise<void> {
   warn(...(await ignoredByOld(command, cluster, flags)));
   if (flags.from !== undefined) warn(...(await missingClassesIn(cluster)));
   giveBackWhenIdle();
-  sayLastLine();
-  if (await Promise.race([signalled.then(() => true), unread, orphaned])) tell("", "Stopping");
+  probePipe();
+  if (await Promise.race([signalled.then(() => true), brokenPipe, orphaned])) tell("", "Stopping");
   try {
     await exportOnExit(cluster, flags);
   } finally {
@@ -212,7 +202,7 @@ async function up(given: UpFlags, command: Command): Promise<void> {
 
 function ingressOf({ publishIngress: port, publishIngressTls: tlsPort }: UpFlags): ClusterOptions["publishIngress"] {
   if (port !== undefined) return { port, tlsPort };
-  if (tlsPort !== undefined) throw new CliError("--publish-ingress-tls goes with --publish-ingress, which is not given");
+  if (tlsPort !== undefined) throw new UserError("--publish-ingress-tls goes with --publish-ingress, which is not given");
   return undefined;
 }
 

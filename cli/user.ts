@@ -3,8 +3,9 @@ import { homedir } from "node:os";
 import path from "node:path";
 import { Command } from "commander";
 import { objectPath } from "../client/paths.js";
-import { type ClusterApi, addTargetFlags, connect, kubeconfigFiles, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
-import { CliError } from "../client/user-error.js";
+import { addTargetFlags, kubeconfigFiles, kubeconfigOf, type TargetFlags } from "./target.js";
+import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
+import { UserError } from "../client/user-error.js";
 import { print, printFile, tell } from "./print.js";
 import { quote } from "../testing/process/shell-quote.js";
 import type { UserCredential } from "../cluster/identity/users.js";
@@ -44,7 +45,7 @@ Examples:
 `;
 
 async function addUser(name: string, flags: AddFlags, command: Command): Promise<void> {
-  if (flags.merge && flags.output !== undefined) throw new CliError("--merge and --output do not go together");
+  if (flags.merge && flags.output !== undefined) throw new UserError("--merge and --output do not go together");
   const output = flags.output ?? `${name.replace(/[^\p{L}\p{N}@._-]+/gu, "-")}.kubeconfig`;
   const files = kubeconfigOf(command, flags);
   const api = await connect(files);
@@ -85,7 +86,7 @@ async function mayReplace(file: string, name: string): Promise<void> {
     throw error;
   });
   if (text.trim() !== "" && !text.includes(`\ncurrent-context: ${JSON.stringify(contextOf(name, "mockube"))}\n`))
-    throw new CliError(`${file} is there already and holds something else: choose another file with --output, or --merge`);
+    throw new UserError(`${file} is there already and holds something else: choose another file with --output, or --merge`);
 }
 
 async function write(file: string, { access }: ClusterApi, user: UserCredential, namespace: string): Promise<string> {

@@ -1,7 +1,8 @@
 import { Command, Option } from "commander";
 import type { Explanation } from "../cluster/index.js";
-import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "./target.js";
-import { CliError } from "../client/user-error.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { connect, requireSuccess } from "../client/remote/cluster-api.js";
+import { parseTargetArguments } from "../cluster/calls/target-arguments.js";
 import { languageOption } from "./language.js";
 import { linesOf, print, printJson } from "./print.js";
 
@@ -34,31 +35,18 @@ Examples:
     .action((words: string[], flags: WhyFlags, self: Command) => why(words, flags, self));
 }
 
-/** The `TYPE/NAME` of each object. Errors in kubectl's words. Source: cli-runtime pkg/resource builder.go ResourceTypeOrNameArgs, hasCombinedTypeArgs. */
-export function targets(words: readonly string[]): string[] {
-  const combined = words.filter((word) => word.includes("/")).length;
-  if (combined === words.length) return [...words];
-  if (combined > 0)
-    throw new CliError(
-      "there is no need to specify a resource type as a separate argument when passing arguments in resource/name form (e.g. 'mockube why resource/<resource_name>' instead of 'mockube why resource resource/<resource_name>'",
-    );
-  const [type, ...names] = words;
-  if (names.length === 0) throw new CliError(`which one? say TYPE/NAME, such as pod/web-0`);
-  return names.map((name) => `${type}/${name}`);
-}
-
 async function why(words: readonly string[], flags: WhyFlags, command: Command): Promise<void> {
-  const objects = targets(words);
+  const objects = parseTargetArguments(words);
   const file = kubeconfigOf(command, flags);
   const api = await connect(file);
   const namespace = flags.namespace || api.namespace;
   // programs that read JSON expect the same text on each machine
   const language = flags.output === "json" && command.getOptionValueSource("language") === "default" ? "en" : flags.language;
-  const told: Explanation[] = [];
+  const explanations: Explanation[] = [];
   for (const object of objects) {
     const query = new URLSearchParams({ object, namespace, language });
-    told.push((await requireSuccess(api.ask("GET", `/mockube/why?${query}`))) as Explanation);
+    explanations.push((await requireSuccess(api.ask("GET", `/mockube/why?${query}`))) as Explanation);
   }
-  if (flags.output === "text") print(...told.flatMap((one) => linesOf(one.text)));
-  else printJson(JSON.stringify(told.length === 1 ? told[0] : { apiVersion: "v1", kind: "List", items: told }, null, 2));
+  if (flags.output === "text") print(...explanations.flatMap((one) => linesOf(one.text)));
+  else printJson(JSON.stringify(explanations.length === 1 ? explanations[0] : { apiVersion: "v1", kind: "List", items: explanations }, null, 2));
 }

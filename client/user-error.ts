@@ -1,8 +1,7 @@
 import { LinesError } from "../api/kinds/text.js";
-import { StorageError } from "../storage/errors.js";
 
-/** A mistake of the user, told in one line or in several separate ones. */
-export class CliError extends LinesError {
+/** An error that the user can fix, shown without a stack trace. `code` is the exit code of a command that it ends. */
+export class UserError extends LinesError {
   constructor(
     message: string | readonly string[],
     readonly code = 1,
@@ -11,13 +10,13 @@ export class CliError extends LinesError {
   }
 }
 
-/** An error of another part, after words that say what it is about. */
-export function about(what: string, error: Error): CliError {
+/** Puts context, such as a file name, before the first line of an error. */
+export function prefixError(context: string, error: Error): UserError {
   const [first, ...more] = error instanceof LinesError ? error.lines : [error.message];
-  return new CliError([`${what}: ${first}`, ...more]);
+  return new UserError([`${context}: ${first}`, ...more]);
 }
 
-interface CliSystemError {
+interface SystemError {
   readonly code?: string;
   readonly syscall?: string;
   readonly port?: number;
@@ -26,10 +25,10 @@ interface CliSystemError {
   readonly hostname?: string;
 }
 
-/** One clear line for any error that stopped a command. */
-export function explain(error: unknown): string {
-  if (error instanceof CliError || error instanceof StorageError) return error.message;
-  const { code, port, address, path, hostname } = error as CliSystemError;
+/** The message to show for any error. Node's system errors are reworded, with advice where there is some. */
+export function describeError(error: unknown): string {
+  if (error instanceof UserError) return error.message;
+  const { code, port, address, path, hostname } = error as SystemError;
   if (code === "EADDRINUSE")
     return `port ${port} on ${address} is in use; choose others with --port for the API, --dns-port for DNS and --page-port for the page (0 takes any free one)`;
   if (code === "EACCES" && port !== undefined) return `not allowed to listen on port ${port}; choose one above 1023`;

@@ -3,7 +3,7 @@ import { realpath } from "node:fs/promises";
 import path from "node:path";
 import type { ClusterOptions } from "../../cluster/index.js";
 import { readTextFile } from "../../cluster/options/text-file.js";
-import { explain } from "../../client/user-error.js";
+import { describeError } from "../../client/user-error.js";
 import { giveBackWhenIdle } from "../idle.js";
 import { dim, print, tell, warn } from "../print.js";
 import { untilSignal } from "../signals.js";
@@ -54,7 +54,7 @@ export async function startClass(flags: ClassFlags): Promise<void> {
     const handouts = await writeHandouts(folder, opened.learners);
     const seconds = ((performance.now() - began) / 1000).toFixed(1);
     print(...table(opened.learners), "", ...summary(opened, handouts, seconds));
-    for (const { name, error } of opened.failed) warn(`the cluster of ${name} did not start: ${explain(error)}`);
+    for (const { name, error } of opened.failed) warn(`the cluster of ${name} did not start: ${describeError(error)}`);
     if (typeof sandbox === "string") warn(`the pages have no terminals, so learners need kubectl on their own machines: ${sandbox}`);
     if (isLocal(address)) warn(`only this machine can open these links. For others: ${hostsToChoose()}`);
     giveBackWhenIdle();

@@ -1,5 +1,6 @@
 import { Command } from "commander";
-import { addTargetFlags, connect, kubeconfigOf, type TargetFlags } from "../target.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
+import { connect } from "../../client/remote/cluster-api.js";
 import { print } from "../print.js";
 import { mustBeMockube } from "./mockube-only.js";
 import { describeExport } from "./summary.js";

@@ -1,6 +1,7 @@
 import { Command } from "commander";
-import { addTargetFlags, connect, kubeconfigOf, type TargetFlags } from "../target.js";
-import { CliError } from "../../client/user-error.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
+import { connect } from "../../client/remote/cluster-api.js";
+import { UserError } from "../../client/user-error.js";
 import { print } from "../print.js";
 import { mustBeMockube } from "./mockube-only.js";
 import { formatCount } from "./summary.js";
@@ -37,7 +38,7 @@ async function importCluster(paths: readonly string[], flags: ImportFlags, comma
     const { created, changed, unchanged, namespaces, refused } = await importInto(wire, found.flat(), { namespace: flags.namespace || api.namespace });
     for (const name of namespaces) print(`made the namespace ${name}, which no file brings`);
     print(`${formatCount(created, "object")} created, ${changed} changed, ${unchanged} there already`);
-    if (refused.length > 0) throw new CliError([`${formatCount(refused.length, "object")} refused:`, ...refused]);
+    if (refused.length > 0) throw new UserError([`${formatCount(refused.length, "object")} refused:`, ...refused]);
   } finally {
     wire.close();
   }

@@ -1,11 +1,11 @@
-import type { ClusterApi } from "../target.js";
-import { CliError } from "../../client/user-error.js";
+import type { ClusterApi } from "../../client/remote/cluster-api.js";
+import { UserError } from "../../client/user-error.js";
 
-/** Whether it is a cluster of mockube's. Throws a CliError if no server answers. */
+/** Whether it is a cluster of mockube's. Throws a UserError if no server answers. */
 export async function isMockube(api: ClusterApi): Promise<boolean> {
   // other servers do not have this path, and refuse it in different ways
   const answer = await api.ask("GET", "/mockube/clock").catch((error: Error) => {
-    if (error instanceof CliError && error.message.includes("nobody answers")) throw error;
+    if (error instanceof UserError && error.message.includes("nobody answers")) throw error;
     return undefined;
   });
   return answer !== undefined && answer.code !== 404;
@@ -13,5 +13,5 @@ export async function isMockube(api: ClusterApi): Promise<boolean> {
 
 /** Refuses clusters that are not mockube's, because KUBECONFIG may name a cluster in production. `instead` is the command for such clusters. */
 export async function mustBeMockube(api: ClusterApi, instead: string): Promise<void> {
-  if (!(await isMockube(api))) throw new CliError(`${api.access.url} is not a cluster of mockube's. For others: ${instead}`);
+  if (!(await isMockube(api))) throw new UserError(`${api.access.url} is not a cluster of mockube's. For others: ${instead}`);
 }

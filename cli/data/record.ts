@@ -2,7 +2,7 @@ import os from "node:os";
 import path from "node:path";
 import { Command } from "commander";
 import { kubeconfigFiles } from "../target.js";
-import { about } from "../../client/user-error.js";
+import { prefixError } from "../../client/user-error.js";
 import { names } from "../flags.js";
 import { print } from "../print.js";
 import { describeExport } from "./summary.js";
@@ -40,7 +40,7 @@ async function record(folder: string, flags: RecordFlags): Promise<void> {
   const files = given.length > 0 ? given : [path.join(os.homedir(), ".kube/config")];
   const { readKubeconfig } = await import("../../client/kubeconfig/server-access.js");
   const access = await readKubeconfig(files, flags.context).catch((error: Error) => {
-    throw about(`${files.join(", ")} cannot be read as a kubeconfig`, error);
+    throw prefixError(`${files.join(", ")} cannot be read as a kubeconfig`, error);
   });
   const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/copies/import-export/index.js");
   const wire = wireTo(access);

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 import type { MachineFiles } from "./detect.js";
 import { type CommandLines, isOurs, type ResolverRemoval, type ResolverSetup } from "./plan.js";
 
@@ -54,8 +54,8 @@ function change(what: string, file: string, again: string, action: () => void): 
     action();
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code && DENIED.has(code)) throw new CliError(`cannot ${what} ${file}: permission denied; run with sudo: sudo ${again}`);
-    throw new CliError(`cannot ${what} ${file}: ${message}`);
+    if (code && DENIED.has(code)) throw new UserError(`cannot ${what} ${file}: permission denied; run with sudo: sudo ${again}`);
+    throw new UserError(`cannot ${what} ${file}: ${message}`);
   }
 }
 
@@ -65,7 +65,7 @@ function runAll(machine: ResolverMachine, commands: CommandLines, done: string):
     try {
       machine.run(command);
     } catch (error) {
-      throw new CliError(`${done}, but \`${text}\` failed: ${(error as Error).message}`);
+      throw new UserError(`${done}, but \`${text}\` failed: ${(error as Error).message}`);
     }
     return `ran ${text}`;
   });
@@ -77,11 +77,11 @@ export function refuseForeign(machine: ResolverMachine, { files }: Pick<Resolver
     const there = machine.read(file);
     if (there === undefined || isOurs(there)) continue;
     const lines = text.split("\n").slice(1).filter(Boolean);
-    throw new CliError(`${file} is there and is not mockube's: it stays as it is; move it away, or put into it yourself: ${lines.join("; ")}`);
+    throw new UserError(`${file} is there and is not mockube's: it stays as it is; move it away, or put into it yourself: ${lines.join("; ")}`);
   }
 }
 
-/** Writes the files and runs the commands, if anything differs. Returns one line for each thing done. Errors: CliError. */
+/** Writes the files and runs the commands, if anything differs. Returns one line for each thing done. Errors: UserError. */
 export function install(machine: ResolverMachine, setup: ResolverSetup, again: string): string[] {
   const { files, commands } = setup;
   refuseForeign(machine, setup);
@@ -98,7 +98,7 @@ export function oursAmong(machine: ResolverMachine, places: readonly ResolverRem
   return places.map((place) => ({ ...place, files: place.files.filter(isThere) })).filter(({ files }) => files.length > 0);
 }
 
-/** Removes mockube's files and runs the commands before and after it. Returns one line for each thing done. Errors: CliError. */
+/** Removes mockube's files and runs the commands before and after it. Returns one line for each thing done. Errors: UserError. */
 export function remove(machine: ResolverMachine, { files, stop, removed }: Omit<ResolverRemoval, "resolver">, again: string): string[] {
   const stopped = runAll(machine, stop, `nothing is removed (it may take sudo: sudo ${again})`);
   for (const file of files) change("remove", file, again, () => machine.remove(file));

@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import type { DnsQueryResult } from "../../cluster/control/dns-query.js";
-import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "../target.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
+import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { dim, print, printJson } from "../print.js";
 
 interface QueryFlags extends TargetFlags {

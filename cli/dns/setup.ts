@@ -1,8 +1,9 @@
 import path from "node:path";
 import { Command, Option } from "commander";
 import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
-import { addTargetFlags, connect, kubeconfigOf, requireSuccess, type TargetFlags } from "../target.js";
-import { CliError } from "../../client/user-error.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
+import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
+import { UserError } from "../../client/user-error.js";
 import { number } from "../flags.js";
 import { print, printFile, tell } from "../print.js";
 import { install, machineAt, oursAmong, refuseForeign, remove } from "./install.js";
@@ -65,12 +66,12 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   const machine = machineAt(root);
   const resolver = flags.for ?? resolverOf(process.platform, machine);
   if (!resolver) {
-    throw new CliError(
+    throw new UserError(
       `neither systemd-resolved nor dnsmasq is found here: say which resolver it is with --for, or let yours ask ${at.address} port ${at.port} for ${at.domain}`,
     );
   }
   const chosen = wayOf(resolver, machine);
-  if ("fault" in chosen) throw new CliError(chosen.fault);
+  if ("fault" in chosen) throw new UserError(chosen.fault);
   const setup = setupOf(chosen, at);
   refuseForeign(machine, setup);
   // one way is enough: files that another way or an older mockube has left are removed
@@ -94,7 +95,7 @@ async function responderOf(command: Command, flags: InstallFlags): Promise<Respo
     const api = await connect(kubeconfigOf(command, flags));
     return (await requireSuccess(api.ask("GET", "/mockube/dns"))) as Responder;
   } catch (error) {
-    throw new CliError(`${(error as Error).message}; or say where its DNS listens with --dns-port`);
+    throw new UserError(`${(error as Error).message}; or say where its DNS listens with --dns-port`);
   }
 }
 

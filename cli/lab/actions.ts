@@ -1,18 +1,19 @@
 /** The actions of `mockube lab`, loaded when one runs, because other commands do not need them. */
 import type { Command } from "commander";
-import { connect, kubeconfigOf, type TargetFlags } from "../target.js";
-import { CliError } from "../../client/user-error.js";
-import { bold, print } from "../print.js";
+import { kubeconfigOf, type TargetFlags } from "../target.js";
+import { connect } from "../../client/remote/cluster-api.js";
+import { UserError } from "../../client/user-error.js";
+import { bold, linesOf, print } from "../print.js";
 import { restartStep, checkStep, finishExam, goOn, goTo, isAtEnd, labAfter, nextHint, sessionWith, solutions, solveStep } from "../../labs/engine/course.js";
 import { isDone } from "../../labs/engine/done.js";
-import { ownLabs, wordsAt } from "../../labs/engine/format.js";
+import { findLab, ownLabs, wordsAt } from "../../labs/engine/format.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
 import { codeText, failureText, lastTaskText, readable, resultText, stepText, table } from "./text.js";
 import { type LabSession, stepAt, whyOf } from "../../labs/engine/steps.js";
+import { createLab } from "../../labs/engine/new.js";
+import { playAll } from "../../labs/engine/play.js";
 
-export { newLab } from "../../labs/engine/new.js";
-export { startLab } from "../../labs/engine/start.js";
-export { testLabs } from "../../labs/engine/play.js";
+export { startLab } from "./start.js";
 
 export async function listLabs(language: string): Promise<void> {
   const labs = await ownLabs();
@@ -27,16 +28,16 @@ export async function sessionOf(flags: TargetFlags, command: Command): Promise<L
   return sessionWith(await connect(files), { ...process.env, KUBECONFIG: files.join(":") });
 }
 
-/** Prints what is missing, or why the solution works. Error: CliError if the step is not done. */
-async function mustBeDone(session: LabSession): Promise<void> {
+/** Prints what is missing, or why the solution works. Error: UserError if the step is not done. */
+async function requireStepDone(session: LabSession): Promise<void> {
   const failures = await checkStep(session);
   for (const failure of failures) print(...failureText(failure, wordsAt(session.lab, session.progress), await whyOf(session, failure)));
-  if (failures.length > 0) throw new CliError(phrasesFor(session.progress).notDone);
+  if (failures.length > 0) throw new UserError(phrasesFor(session.progress).notDone);
   print(...whyText(session));
 }
 
 export async function check(session: LabSession): Promise<void> {
-  await mustBeDone(session);
+  await requireStepDone(session);
   print(...readable(`✓ ${phrasesFor(session.progress).goOn}`));
 }
 
@@ -68,7 +69,7 @@ export async function next(session: LabSession, { anyway }: { readonly anyway?: 
   if (lab.exam && isAtEnd(session)) return print(...lastTaskText(lab, progress));
   if (lab.exam || !stepAt(session)) return show(await goOn(session));
   const done = anyway ? await solve(session) : session;
-  if (!anyway) await mustBeDone(session);
+  if (!anyway) await requireStepDone(session);
   print(`✓ ${phrasesFor(progress).done}`);
   return show(await goOn(done));
 }
@@ -90,4 +91,20 @@ export async function reset(session: LabSession): Promise<void> {
   // an exam's task with a namespace of its own leaves other containers alone
   print(...(stepAt(begun)?.namespace ? [] : readable(phrasesFor(begun.progress).isReset)));
   await show(begun);
+}
+
+export async function newLab(folder: string): Promise<void> {
+  await createLab(folder);
+  print(`${folder} is a small lab. Change it, and play it with \`mockube lab test ${folder}\` and \`mockube lab start ${folder}\``);
+}
+
+export async function testLabs(names: readonly string[], isQuick: boolean): Promise<void> {
+  const labs = names.length > 0 ? await Promise.all(names.map(findLab)) : await ownLabs();
+  let failed = 0;
+  for (const [i, played] of playAll(labs, { isQuick }).entries()) {
+    const problems = await played;
+    failed += Number(problems.length > 0);
+    print(`${problems.length > 0 ? "✗" : "✓"} ${labs[i].name}`, ...problems.flatMap((one) => linesOf(one).map((line) => `    ${line}`)));
+  }
+  if (failed > 0) throw new UserError(`${failed} of ${labs.length} labs failed`);
 }

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { addTargetFlags, type TargetFlags } from "../target.js";
 import { languageOption } from "../language.js";
-import type { StartFlags } from "../../labs/engine/start.js";
+import type { StartFlags } from "./start.js";
 
 const actions = () => import("./actions.js");
 
@@ -35,7 +35,7 @@ export function labCommand(): Command {
       .option("--state <dir>", "folder that keeps the lab (default: one in ~/.mockube/labs)")
       .addOption(languageOption())
       .action(async (name: string, words: string[], flags: StartFlags, self: Command) =>
-        (await actions()).startLab(name, words, { ...flags, isChosen: self.getOptionValueSource("language") === "cli" }),
+        (await actions()).startLab(name, words, { ...flags, isLanguageChosen: self.getOptionValueSource("language") === "cli" }),
       ),
     within("check", "say whether the step is done, and what is missing"),
     within("hint", "help a little; each call says more"),

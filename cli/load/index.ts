@@ -1,10 +1,12 @@
 import { Command, InvalidArgumentError } from "commander";
-import { addTargetFlags, type ClusterApi, connect, kubeconfigOf, type TargetFlags } from "../target.js";
+import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
+import { type ClusterApi, connect } from "../../client/remote/cluster-api.js";
 import { formatCount } from "../data/summary.js";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 import { print, printJson, progress, tell } from "../print.js";
 import { untilSignal } from "../signals.js";
 import type { LoadSource, LoadTarget } from "../../testing/load/source.js";
+import { formatSummary } from "./summary.js";
 
 interface LoadRunFlags extends TargetFlags {
   readonly auditLog?: string;
@@ -49,11 +51,11 @@ function factor(text: string): number {
 
 async function load(file: string | undefined, flags: LoadRunFlags, command: Command): Promise<void> {
   const { auditLog, speed } = flags;
-  if ((file === undefined) === (auditLog === undefined)) throw new CliError("name either a file that describes the load, or an audit log with --audit-log");
-  if (speed !== undefined && auditLog === undefined) throw new CliError("--speed is about --audit-log, which is not given");
+  if ((file === undefined) === (auditLog === undefined)) throw new UserError("name either a file that describes the load, or an audit log with --audit-log");
+  if (speed !== undefined && auditLog === undefined) throw new UserError("--speed is about --audit-log, which is not given");
   const description = file === undefined ? undefined : await (await import("../../testing/load/description.js")).readDescription(file);
   const api = await connect(kubeconfigOf(command, flags));
-  await (await import("./confirm.js")).mustAgree(api, flags.yes === true);
+  await (await import("./confirm.js")).confirmTarget(api, flags.yes === true);
   const { describedSource, recordedSource } = await import("../../testing/load/source.js");
   const errors = await run(api, flags, (target) =>
     description ? describedSource(description, target) : Promise.resolve(recordedSource(auditLog as string, speed ?? 1, target)),
@@ -65,12 +67,12 @@ const REFRESH_MS = 250;
 
 /** Returns how many requests have failed. */
 async function run(api: ClusterApi, { clean = false, json }: LoadRunFlags, open: (target: LoadTarget) => Promise<LoadSource>): Promise<number> {
-  const { createTransport: remoteServer } = await import("../../client/remote/transport.js");
-  const { formatSummary, LoadReport } = await import("../../testing/load/report.js");
+  const { createTransport } = await import("../../client/remote/transport.js");
+  const { LoadReport } = await import("../../testing/load/report.js");
   const { play } = await import("../../testing/load/player.js");
   const { watchPods } = await import("../../testing/load/pod-watch.js");
   const { removeOwned } = await import("../../testing/load/owned.js");
-  const server = remoteServer(api.access);
+  const server = createTransport(api.access);
   const stop = new AbortController();
   const { signal } = stop;
   void untilSignal().then(() => stop.abort());

@@ -2,9 +2,9 @@
 import path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { NodePool } from "../../cluster/index.js";
-import { IMAGE_MODES, PACES } from "../../cluster/options/index.js";
+import { IMAGE_MODES, PACES, SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
-import { DEFAULT_STATE, number, SHORTEST_STOP_MS } from "../flags.js";
+import { DEFAULT_STATE, number } from "../flags.js";
 import { giveBackWhenIdle } from "../idle.js";
 import { addImageFlag, type ImageFlags, programsOf } from "../images.js";
 import { createLog, LEVELS } from "../log.js";

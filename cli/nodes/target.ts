@@ -3,9 +3,10 @@ import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import type { Node } from "../../client/api.js";
-import { canAsk, mustSayYes } from "../confirm.js";
-import { type ClusterApi, connect, kubeconfigFiles, requireSuccess } from "../target.js";
-import { CliError } from "../../client/user-error.js";
+import { isInteractive, confirm } from "../confirm.js";
+import { kubeconfigFiles } from "../target.js";
+import { type ClusterApi, connect, requireSuccess } from "../../client/remote/cluster-api.js";
+import { UserError } from "../../client/user-error.js";
 
 interface NodesTarget extends ClusterApi {
   /** A name for the cluster that no other one has. */
@@ -19,7 +20,7 @@ const NODES = "/api/v1/nodes";
 export async function connectTo(kubeconfig: string | undefined, context: string | undefined): Promise<NodesTarget> {
   const variable = kubeconfigFiles(process.env.KUBECONFIG);
   const files = kubeconfig ? [path.resolve(kubeconfig)] : variable.length > 0 ? variable : [path.join(homedir(), ".kube/config")];
-  if (!files.some((file) => existsSync(file))) throw new CliError(`no kubeconfig at ${files.join(" or ")}: say where it is with --kubeconfig`);
+  if (!files.some((file) => existsSync(file))) throw new UserError(`no kubeconfig at ${files.join(" or ")}: say where it is with --kubeconfig`);
   const api = await connect(files, false, context);
   // the usual identity of a cluster, as it has none of its own
   const { metadata } = await requireSuccess(api.ask("GET", "/api/v1/namespaces/kube-system"));
@@ -28,24 +29,27 @@ export async function connectTo(kubeconfig: string | undefined, context: string 
 }
 
 /** Asks before a cluster is written to that has nodes on which real pods run. */
-export async function mustAgreeWith({ access, nodes }: NodesTarget, hasAgreed: boolean, hasTerminal = canAsk()): Promise<void> {
+export async function mustAgreeWith({ access, nodes }: NodesTarget, hasAgreed: boolean, hasTerminal = isInteractive()): Promise<void> {
   const { isReal } = await import("../../cluster/remote-nodes/simulated.js");
   const real = nodes.filter(isReal).map(({ metadata }) => metadata.name);
   if (hasAgreed || real.length === 0) return;
   const few = real.length > 3 ? `${real.slice(0, 3).join(", ")} and ${real.length - 3} more` : real.join(", ");
   const fact = `${access.url} has ${real.length === 1 ? "a node that is" : "nodes that are"} not simulated: ${few}`;
-  if (!hasTerminal) throw new CliError(`${fact}. Add --yes to join simulated nodes to it`);
-  await mustSayYes(`${fact}. Join simulated nodes to it?`);
+  if (!hasTerminal) throw new UserError(`${fact}. Add --yes to join simulated nodes to it`);
+  await confirm(`${fact}. Join simulated nodes to it?`);
 }
 
 /** Deletes the Node objects. The cluster's controllers do the rest. Returns how many there were. */
 export async function removeNodes({ ask, nodes }: NodesTarget): Promise<number> {
-  const [{ isSimulated }, { forEachConcurrently: forAll }] = await Promise.all([import("../../cluster/remote-nodes/simulated.js"), import("../../client/concurrently.js")]);
+  const [{ isSimulated }, { forEachConcurrently: forAll }] = await Promise.all([
+    import("../../cluster/remote-nodes/simulated.js"),
+    import("../../client/concurrently.js"),
+  ]);
   const ours = nodes.filter(isSimulated);
   await forAll(ours, async ({ metadata }) => {
     const { code, body } = await ask("DELETE", `${NODES}/${metadata.name}`);
     // a gateway's 404 does not mean that the node is gone
-    if (code >= 300 && body?.reason !== "NotFound") throw new CliError(body?.message ?? `the server answers ${code}`);
+    if (code >= 300 && body?.reason !== "NotFound") throw new UserError(body?.message ?? `the server answers ${code}`);
   });
   return ours.length;
 }

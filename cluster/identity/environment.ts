@@ -20,3 +20,10 @@ export function pointToKubeconfig(env: NodeJS.ProcessEnv, kubeconfig: string): v
   for (const name of OVERRIDING_VARIABLES) delete env[name];
   for (const name of KUBECONFIG_VARIABLES) env[name] = kubeconfig;
 }
+
+/** The environment for a child process that uses this cluster. */
+export function environmentFor({ url, token, dnsPort }: { url: string; token: string; dnsPort?: number }, kubeconfig: string): NodeJS.ProcessEnv {
+  const env = { ...process.env, MOCKUBE_URL: url, MOCKUBE_TOKEN: token, MOCKUBE_DNS: `127.0.0.1:${dnsPort}` };
+  pointToKubeconfig(env, kubeconfig);
+  return env;
+}

@@ -176,3 +176,6 @@ export const PACES: readonly Pace[] = ["instant", "brisk", "real"];
 export const IMAGE_MODES: readonly Images[] = ["known", "any"];
 export const AUTHORIZATION_MODES: readonly AuthorizationMode[] = ["RBAC", "AlwaysAllow"];
 export const WEBHOOKS_MODES: readonly WebhooksMode[] = ["lenient", "strict"];
+
+/** The `shortestStopMs` for clusters that are used with kubectl. */
+export const SHORTEST_STOP_MS = 250;

@@ -1,10 +1,10 @@
 import { mkdir, rmdir, stat } from "node:fs/promises";
 import path from "node:path";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 
 /**
  * Makes a folder and its missing parents one by one, because Node's recursive mkdir never returns in folders such as /proc. Returns the folders that were
- * missing, the innermost first. Errors: CliError when a folder cannot be made; the system's for a path that is not a folder or not writable.
+ * missing, the innermost first. Errors: UserError when a folder cannot be made; the system's for a path that is not a folder or not writable.
  */
 export async function makeFolder(folder: string): Promise<readonly string[]> {
   const found = await stat(folder).catch((error: NodeJS.ErrnoException) => {
@@ -12,16 +12,16 @@ export async function makeFolder(folder: string): Promise<readonly string[]> {
     throw error;
   });
   if (found?.isDirectory()) return [];
-  if (found) throw new CliError(`${folder} is not a folder`);
+  if (found) throw new UserError(`${folder} is not a folder`);
   const above = path.dirname(folder) === folder ? [] : await makeFolder(path.dirname(folder));
   await mkdir(folder).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") throw new CliError(`cannot write ${folder}: the system lets nobody create it`);
+    if (error.code === "ENOENT") throw new UserError(`cannot write ${folder}: the system lets nobody create it`);
     if (error.code !== "EEXIST") throw error;
   });
   return [folder, ...above];
 }
 
-/** Removes the folders that were made but not used. */
+/** Removes those of the folders that are empty. */
 export async function removeEmpty(folders: readonly string[]): Promise<void> {
   for (const folder of folders) await rmdir(folder).catch(() => {});
 }

@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import os from "node:os";
 import { isUnspecifiedAddress } from "../../cluster/identity/certificate-names.js";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 
 export interface ClassAddress {
   /** An address of this machine, or one that stands for all its addresses. */
@@ -22,11 +22,11 @@ const isLoopback = (host: string): boolean => host === "localhost" || host === "
 /** Whether only this machine can open the links. */
 export const isLocal = ({ host }: ClassAddress): boolean => isLoopback(host);
 
-/** Errors: CliError for an address that stands for all addresses, because no browser can open it. */
+/** Errors: UserError for an address that stands for all addresses, because no browser can open it. */
 export function addressOf(host: string, own = ownAddresses()): ClassAddress {
   if (isUnspecifiedAddress(host)) {
     const choice = own.length > 0 ? `: --host ${own.join(", or --host ")}` : "";
-    throw new CliError(`links need an address of this machine that learners can reach${choice}`);
+    throw new UserError(`links need an address of this machine that learners can reach${choice}`);
   }
   // a name, or an address that a router forwards here: it does not tell which address of this machine is meant
   return { host, listen: isLoopback(host) || own.includes(host) ? host : isIP(host) === 6 ? "::" : "0.0.0.0" };

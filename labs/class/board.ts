@@ -2,7 +2,7 @@
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { Board } from "../../ui/class/state.js";
 import { visitToken } from "../../ui/class/tokens.js";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 import { inLanguage } from "../engine/format.js";
 import type { Learner } from "./learner.js";
 import type { Lesson } from "./lesson.js";
@@ -29,7 +29,7 @@ export const boardRoutes = ({ token, lesson: { lab, language }, learners, codes,
   }),
   async "POST board/reset"(query) {
     const learner = learners.find(({ id }) => id === query.get("learner"));
-    if (!learner) throw new CliError("there is no such learner");
+    if (!learner) throw new UserError("there is no such learner");
     await learner.reset();
     return {};
   },

@@ -6,7 +6,7 @@ import type { ClusterOptions } from "../../cluster/index.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { createLimiter } from "../../client/limiter.js";
 import { boardToken } from "../../ui/class/tokens.js";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
 import { findAgain, findLab, type Lab, ownLabs, placeOf } from "../engine/format.js";
 import { openPages, type PageServer } from "../../ui/server/server.js";
@@ -70,12 +70,12 @@ async function chooseLab(wanted: string | undefined, known: Roster | undefined, 
   if (!known || again) return lab;
   const current = await findAgain(known.lab).catch(() => undefined);
   if (current?.folder === lab.folder) return lab;
-  throw new CliError(
+  throw new UserError(
     `this class works at ${known.lab}. --again begins ${lab.name} instead, and removes what learners have done; another --state is another class`,
   );
 }
 
-/** Errors: CliError, or the operating system's for ports and folders. */
+/** Errors: UserError, or the operating system's for ports and folders. */
 export async function openClass({
   folder,
   address,
@@ -91,7 +91,7 @@ export async function openClass({
   await makeFolder(folder);
   const known = await readRoster(folder);
   const names = wanted ?? known?.names ?? [];
-  if (names.length === 0) throw new CliError("who learns? Say how many, as in --learners 30, or who, as in --names ana,ben");
+  if (names.length === 0) throw new UserError("who learns? Say how many, as in --learners 30, or who, as in --names ana,ben");
   const all = learnersOf(names);
   const lab = await chooseLab(wantedLab, known, again);
   const lesson: Lesson = { lab, language, inTurn: createLimiter(CHECKS_AT_ONCE), preparing: createLimiter(PREPARED_AT_ONCE) };

@@ -5,7 +5,7 @@ import { renderKubeconfig } from "../../client/kubeconfig/render.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import type { Kit, LearnerRow } from "../../ui/class/state.js";
 import { learnerToken } from "../../ui/class/tokens.js";
-import { SHORTEST_STOP_MS } from "../../cli/flags.js";
+import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { restartStep } from "../engine/course.js";
 import { type Progress, stepIn } from "../engine/progress.js";
 import { pageToken, siteOfCluster } from "../../ui/server/index.js";

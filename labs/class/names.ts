@@ -1,5 +1,5 @@
 /** The learners of a class. Pure. */
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 
 export interface LearnerName {
   readonly name: string;
@@ -45,16 +45,16 @@ const idOf = (name: string): string =>
     .replace(/[^\p{L}\p{M}\p{N}]+/gu, "-")
     .replace(/^-|-$/g, "");
 
-/** Errors: CliError for an invalid name, and for two names that are too similar. */
+/** Errors: UserError for an invalid name, and for two names that are too similar. */
 export function learnersOf(names: readonly string[]): readonly LearnerName[] {
   const known = new Map<string, string>();
   return names.map((name) => {
     const id = idOf(name);
-    if (id === "") throw new CliError(`${JSON.stringify(name)} is no name: it needs a letter or a digit`);
-    if ([...name].length > LONGEST) throw new CliError(`${JSON.stringify(name)} is too long for a name: ${LONGEST} characters are the most`);
+    if (id === "") throw new UserError(`${JSON.stringify(name)} is no name: it needs a letter or a digit`);
+    if ([...name].length > LONGEST) throw new UserError(`${JSON.stringify(name)} is too long for a name: ${LONGEST} characters are the most`);
     const other = known.get(id);
     if (other !== undefined)
-      throw new CliError(`${JSON.stringify(other)} and ${JSON.stringify(name)} are too much alike: each learner needs a name of his own`);
+      throw new UserError(`${JSON.stringify(other)} and ${JSON.stringify(name)} are too much alike: each learner needs a name of his own`);
     known.set(id, name);
     return { name, id };
   });

@@ -1,5 +1,5 @@
 import { createServer } from "node:net";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 import type { LearnerName } from "./names.js";
 import type { Roster } from "./roster.js";
 
@@ -23,14 +23,14 @@ const isFree = (host: string, port: number): Promise<boolean> =>
 export async function portsFor(learners: readonly LearnerName[], wanted: number | undefined, known: Roster | undefined, host: string): Promise<ClassPorts> {
   const pages = wanted ?? known?.port ?? FIRST;
   if (pages !== 0 && !(await isFree(host, pages)))
-    throw new CliError(`port ${pages} is in use: perhaps this class runs already. Otherwise choose another with --port (0 takes any free one)`);
+    throw new UserError(`port ${pages} is in use: perhaps this class runs already. Otherwise choose another with --port (0 takes any free one)`);
   const taken = new Map(known?.ports.map(({ id, port }) => [id, port]));
   const used = new Set(taken.values());
   const clusters: number[] = [];
   let next = pages + 1;
   for (const { id } of learners) {
     while (pages !== 0 && !taken.has(id) && (used.has(next) || !(await isFree(host, next)))) next++;
-    if (next > 65535) throw new CliError(`above port ${pages} there are not enough free ones: choose a lower --port`);
+    if (next > 65535) throw new UserError(`above port ${pages} there are not enough free ones: choose a lower --port`);
     clusters.push(taken.get(id) ?? (pages === 0 ? 0 : next++));
   }
   return { pages, clusters };

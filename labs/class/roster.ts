@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 
 export interface Roster {
   /** Opens the board. */
@@ -29,7 +29,7 @@ export async function readRoster(folder: string): Promise<Roster | undefined> {
   try {
     return JSON.parse(text) as Roster;
   } catch {
-    throw new CliError(`${file} is damaged. Delete it: learners keep what they have done, but get new links and kubeconfigs`);
+    throw new UserError(`${file} is damaged. Delete it: learners keep what they have done, but get new links and kubeconfigs`);
   }
 }
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { celValue } from "../../api/cel/evaluate/json.js";
 import { programOf } from "../../api/cel/evaluate/program.js";
 import { CelEnvironment } from "../../api/cel/index.js";
-import type { ClusterApi } from "../../cli/target.js";
+import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { type CommandEnvironment, inTurnAt, type Ran, run } from "./commands.js";
 import type { LabCheck, StepDefinition } from "./format.js";
 import { type Got, get } from "./get.js";

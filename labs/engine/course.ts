@@ -1,6 +1,6 @@
 /** What a learner can do at each step of a lab, on the command line and on the page. */
-import type { ClusterApi } from "../../cli/target.js";
-import { CliError } from "../../client/user-error.js";
+import type { ClusterApi } from "../../client/remote/cluster-api.js";
+import { UserError } from "../../client/user-error.js";
 import type { CheckFailure } from "./check.js";
 import { run } from "./commands.js";
 import { isDone, markDone } from "./done.js";
@@ -23,13 +23,13 @@ export async function sessionWith(api: ClusterApi, env: NodeJS.ProcessEnv): Prom
 
 /** There is no help while an exam runs. */
 function refuseInExam({ lab, progress }: LabSession): void {
-  if (lab.exam && progress.finished === 0) throw new CliError(phrasesFor(progress).inExam);
+  if (lab.exam && progress.finished === 0) throw new UserError(phrasesFor(progress).inExam);
 }
 
 /** The checks of the step that still fail. */
 export async function checkStep(session: LabSession): Promise<readonly CheckFailure[]> {
   refuseInExam(session);
-  if (!stepAt(session)) throw new CliError(phrasesFor(session.progress).allDone);
+  if (!stepAt(session)) throw new UserError(phrasesFor(session.progress).allDone);
   return waitForStep(session, PATIENCE_MS, STILL_MS);
 }
 
@@ -40,7 +40,7 @@ export async function nextHint(session: LabSession): Promise<{ readonly text: st
   const hints = wordsAt(lab, progress)?.hints ?? [];
   const at = Math.min(progress.hints, hints.length - 1);
   const text = hints[at];
-  if (text === undefined) throw new CliError(phrasesFor(progress).noHint);
+  if (text === undefined) throw new UserError(phrasesFor(progress).noHint);
   await saveProgress(api, { ...progress, hints: at + 1 });
   return { text, isLast: at === hints.length - 1 };
 }
@@ -51,7 +51,7 @@ export function solutions(session: LabSession): readonly { readonly title: strin
   const { lab, progress } = session;
   const steps = lab.steps.map(({ solution }, step) => ({ title: wordsAt(lab, { ...progress, step })?.title ?? "", commands: solution.trim() }));
   if (lab.exam) return steps;
-  if (!stepAt(session)) throw new CliError(phrasesFor(progress).allDone);
+  if (!stepAt(session)) throw new UserError(phrasesFor(progress).allDone);
   return [steps[progress.step]];
 }
 
@@ -61,7 +61,7 @@ export async function solveStep(session: LabSession): Promise<{ readonly solved:
   if (!step || (await waitForStep(session, 0)).length === 0) return { solved: session };
   const begun = await restartStep(session);
   const { code, stderr } = await run(step.solution, begun.desk);
-  if (code !== 0) throw new CliError(phrasesFor(begun.progress).cannotSolve(stderr.trim()));
+  if (code !== 0) throw new UserError(phrasesFor(begun.progress).cannotSolve(stderr.trim()));
   await waitForStep(begun, PATIENCE_MS);
   return { solved: begun, ran: step.solution.trim() };
 }
@@ -82,8 +82,8 @@ export const goOn = async (session: LabSession): Promise<LabSession> => {
 export async function goTo(session: LabSession, number: number): Promise<LabSession> {
   const { exam, steps } = session.lab;
   const phrases = phrasesFor(session.progress);
-  if (!exam) throw new CliError(phrases.noTasks);
-  if (!steps[number - 1]) throw new CliError(phrases.tasksAre(steps.length));
+  if (!exam) throw new UserError(phrases.noTasks);
+  if (!steps[number - 1]) throw new UserError(phrases.tasksAre(steps.length));
   return begin(session, number - 1);
 }
 
@@ -97,7 +97,7 @@ export async function labAfter({ name }: Lab): Promise<Lab | undefined> {
 /** Ends an exam and counts its points. The result of an exam that has ended stays as it is. */
 export async function finishExam(session: LabSession): Promise<ExamResult> {
   const { api, lab } = session;
-  if (!lab.exam) throw new CliError(phrasesFor(session.progress).noExam);
+  if (!lab.exam) throw new UserError(phrasesFor(session.progress).noExam);
   if (session.progress.score) return resultOf(lab, session.progress);
   const progress = { ...session.progress, finished: session.progress.finished || Date.now(), score: await scoreNow(session) };
   const result = resultOf(lab, progress);

@@ -5,7 +5,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { readTextFile } from "../../cluster/options/text-file.js";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 import { type StepWords, type LabWords, wordsOf } from "./words.js";
 
 /** A condition that must be true when a step is done. */
@@ -101,11 +101,11 @@ function* missingIn({ steps }: Pick<Lab, "steps">, words: LabWords): Generator<s
       if (words.steps[i] && !words.steps[i].missing.has(name)) yield `step ${i + 1} does not say what is missing for the check "${name}"`;
 }
 
-/** Errors: CliError with all mistakes. */
+/** Errors: UserError with all mistakes. */
 export async function readLab(folder: string): Promise<Lab> {
   const { readYamlText } = await import("../../cluster/copies/import-export/documents.js");
   const text = await readYamlText(path.join(folder, "lab.yaml"), (message) => {
-    throw new CliError(message);
+    throw new UserError(message);
   });
   const fields = parse(text) as unknown;
   const mistakes = isFields(fields) ? [...mistakesOf(fields)].map((mistake) => `lab.yaml: ${mistake}`) : ["lab.yaml: it has no fields"];
@@ -117,7 +117,7 @@ export async function readLab(folder: string): Promise<Lab> {
   }
   if (words.size === 0) mistakes.push("there is no en.md with the words");
   if (mistakes.length === 0) for (const [language, one] of words) for (const missing of missingIn(lab, one)) mistakes.push(`${language}.md: ${missing}`);
-  if (mistakes.length > 0) throw new CliError([`${folder} is no lab yet:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
+  if (mistakes.length > 0) throw new UserError([`${folder} is no lab yet:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
   const { level, minutes, order, exam, steps } = lab;
   return { name: path.basename(folder), folder, level, minutes, order, exam, steps, words };
 }
@@ -135,7 +135,7 @@ export async function findLab(name: string): Promise<Lab> {
   const found = [path.join(LESSONS, name), folder, ...moved].find(isLab);
   if (found) return readLab(found);
   const names = (await ownLabs()).map((lab) => lab.name);
-  throw new CliError(`there is no lab "${name}"; there are ${names.join(", ")}`);
+  throw new UserError(`there is no lab "${name}"; there are ${names.join(", ")}`);
 }
 
 /** How a lab is stored: a built-in lab by its name, because mockube may be reinstalled elsewhere, any other by its folder. */

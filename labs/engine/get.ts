@@ -1,6 +1,6 @@
 /** Does `kubectl get WHAT -o json` without kubectl, because starting kubectl takes longer than the rest of a check. */
 import { kindNamed, type NamedKind } from "../../api/kinds/resource-name.js";
-import type { ClusterApi } from "../../cli/target.js";
+import type { ClusterApi } from "../../client/remote/cluster-api.js";
 
 export type Got = { readonly object: unknown } | { readonly error: string };
 

@@ -1,7 +1,6 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { CliError } from "../../client/user-error.js";
-import { print } from "../../cli/print.js";
+import { UserError } from "../../client/user-error.js";
 
 /** The files of a new lab, which can be played at once and then edited. */
 const FILES: Readonly<Record<string, string>> = {
@@ -32,11 +31,10 @@ The Deployment \`web\` does not have two ready replicas.
 `,
 };
 
-export async function newLab(folder: string): Promise<void> {
+export async function createLab(folder: string): Promise<void> {
   await mkdir(folder).catch((error: NodeJS.ErrnoException) => {
-    throw error.code === "EEXIST" ? new CliError(`${folder} is there already`) : error;
+    throw error.code === "EEXIST" ? new UserError(`${folder} is there already`) : error;
   });
   await mkdir(path.join(folder, "files"));
   for (const [name, text] of Object.entries(FILES)) await writeFile(path.join(folder, name), text);
-  print(`${folder} is a small lab. Change it, and play it with \`mockube lab test ${folder}\` and \`mockube lab start ${folder}\``);
 }

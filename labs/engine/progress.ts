@@ -1,7 +1,7 @@
 /** The learner's progress, kept in the cluster itself: it survives a restart, and a snapshot restores it with the rest. */
 import type { KubeObject } from "../../api/kinds/object.js";
-import { type ClusterApi, requireSuccess } from "../../cli/target.js";
-import { CliError } from "../../client/user-error.js";
+import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api.js";
+import { UserError } from "../../client/user-error.js";
 import { type Lab, placeOf } from "./format.js";
 
 export interface Progress {
@@ -53,7 +53,7 @@ const MAX_STEPS = 1000;
 
 export async function progressOf(api: ClusterApi): Promise<Progress> {
   const { code, body } = await api.ask("GET", `${PLACE}/${NAME}`);
-  if (code === 404) throw new CliError("no lab has begun in this cluster: see `mockube lab list`, and begin with `mockube lab start NAME`");
+  if (code === 404) throw new UserError("no lab has begun in this cluster: see `mockube lab list`, and begin with `mockube lab start NAME`");
   const { data } = await requireSuccess(Promise.resolve({ code, body }));
   return {
     lab: data.lab,

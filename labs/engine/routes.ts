@@ -1,7 +1,7 @@
 /** The routes of the page for a lab. */
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { CheckResult, LabCourse, ExamSummary } from "../../ui/lab/state.js";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 import { restartStep, checkStep, finishExam, goOn, goTo, nextHint, solutions } from "./course.js";
 import { minutesLeft } from "./exam.js";
 import { inLanguage, type Lab, placeOf, wordsAt } from "./format.js";
@@ -65,7 +65,7 @@ export function labRoutes(place: LabPlace): ControlRoutes {
     "GET lab/solution": async () => ({ commands: solutionText(await session()) }),
     "POST lab/next": () =>
       course(async (one) => {
-        if (!one.lab.exam && stepAt(one) && (await checkStep(one)).length > 0) throw new CliError(phrasesFor(one.progress).notDone);
+        if (!one.lab.exam && stepAt(one) && (await checkStep(one)).length > 0) throw new UserError(phrasesFor(one.progress).notDone);
         return goOn(one);
       }),
     "POST lab/step": (query) => course((one) => goTo(one, Number(requiredParameter(query, "number")))),

@@ -1,63 +1,71 @@
-import { stat, writeFile } from "node:fs/promises";
+/** Runs a lab for one learner on this machine: its cluster, files, shell and web page. */
+import { existsSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { connect } from "../../cli/target.js";
-import { CliError } from "../../client/user-error.js";
-import { environmentFor, runInTerminal } from "../../cli/exec.js";
-import { SHORTEST_STOP_MS } from "../../cli/flags.js";
+import { connect } from "../../client/remote/cluster-api.js";
+import { UserError } from "../../client/user-error.js";
+import { environmentFor } from "../../cluster/identity/environment.js";
+import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
-import { openPage, type ClusterPage } from "../../ui/server/index.js";
-import { labRoutes } from "./routes.js";
-import { terminalsFor } from "../../ui/server/terminal.js";
-import { print } from "../../cli/print.js";
 import { quote } from "../../testing/process/shell-quote.js";
+import { type ClusterPage, openPage } from "../../ui/server/index.js";
+import { type ShellCommand, terminalsFor } from "../../ui/server/terminal.js";
 import { labAfter, sessionWith } from "./course.js";
 import { stateFolder } from "./done.js";
-import { findLab, inLanguage, type Lab, layOut } from "./format.js";
-import { resultOf } from "./exam.js";
-import { readable, resultText, stepText } from "../../cli/lab/text.js";
+import { findLab, type Lab, layOut } from "./format.js";
 import { firstStep, type Progress, progressOf, saveProgress } from "./progress.js";
+import { labRoutes } from "./routes.js";
 import { shellFor } from "./shell.js";
 import { begin, type LabSession } from "./steps.js";
 
-export interface StartFlags {
+export interface LabOptions {
   readonly language: string;
-  /** Whether the user has chosen the language. Otherwise a lab that has begun keeps its own. */
-  readonly isChosen?: boolean;
+  /** Whether the user chose the language. Otherwise a resumed lab keeps its own. */
+  readonly isLanguageChosen?: boolean;
+  /** Discards earlier progress. */
   readonly again?: boolean;
   readonly state?: string;
+  /** The script that `mockube` runs in the lab's shell. */
+  readonly executable: string;
 }
 
-/** Makes a folder for the PATH with this program, because `mockube` may not be on the user's PATH. */
-async function withCommand(folder: string): Promise<string> {
+export interface RunningLab {
+  readonly lab: Lab;
+  readonly progress: Progress;
+  readonly isNew: boolean;
+  /** The environment for commands that use the lab's cluster. */
+  readonly env: NodeJS.ProcessEnv;
+  /** The learner's own shell, set up for the lab. */
+  readonly shell: ShellCommand;
+  readonly pageUrl: string;
+  stop(): Promise<void>;
+}
+
+/** Creates a folder with a `mockube` script, because the command may not be on the user's PATH. */
+async function createBin(folder: string, executable: string): Promise<string> {
   const bin = path.join(folder, "bin");
   await makeFolder(bin);
-  await writeFile(path.join(bin, "mockube"), `#!/bin/sh\nexec ${quote(process.execPath)} ${quote(process.argv[1] ?? "")} "$@"\n`, { mode: 0o755 });
+  await writeFile(path.join(bin, "mockube"), `#!/bin/sh\nexec ${quote(process.execPath)} ${quote(executable)} "$@"\n`, { mode: 0o755 });
   return bin;
 }
 
-/** Error: CliError while the lab runs, because its cluster would lose its files. */
-async function beginAnew(folder: string): Promise<void> {
+/** Throws while the lab is running, because its cluster would lose its files. */
+async function discardProgress(folder: string): Promise<void> {
   const [{ forgetLab }, { StorageError }] = await Promise.all([import("./forget.js"), import("../../storage/index.js")]);
   await forgetLab(folder).catch((error: unknown) => {
-    throw error instanceof StorageError ? new CliError("this lab is running: end its shell with Ctrl-D first") : error;
+    throw error instanceof StorageError ? new UserError("this lab is running: end its shell with Ctrl-D first") : error;
   });
 }
 
-/** Where the learner is: at a step, after the last one, or after an exam. */
-async function placeText(lab: Lab, progress: Progress): Promise<readonly string[]> {
-  if (progress.score) return resultText(lab, progress, resultOf(lab, progress));
-  return stepText(lab, progress, lab.steps[progress.step] ? undefined : await labAfter(lab));
-}
-
-/** Starts a cluster for the lab, and a shell that uses it. A learner who returns continues at the same step. */
-export async function startLab(name: string, words: readonly string[], { language, isChosen, again, state }: StartFlags): Promise<void> {
+/** Starts the lab's cluster and page. A returning learner resumes at the same step. */
+export async function openLab(name: string, { language, isLanguageChosen, again, state, executable }: LabOptions): Promise<RunningLab> {
   const lab = await findLab(name);
   const folder = path.resolve(state ?? stateFolder(lab));
-  if (again) await beginAnew(folder);
+  if (again) await discardProgress(folder);
   await makeFolder(folder);
   const desk = path.join(folder, "files");
-  const isNew = !(await stat(desk).catch(() => undefined));
+  const isNew = !existsSync(desk);
   const { startCluster } = await import("../../cluster/index.js");
   const kubeconfig = path.join(folder, "kubeconfig");
   let page: ClusterPage | undefined;
@@ -69,31 +77,33 @@ export async function startLab(name: string, words: readonly string[], { languag
     requests: false,
     page: () => page?.url,
   });
+  const stop = async (): Promise<void> => {
+    page?.close();
+    await cluster.stop();
+  };
   try {
     if (isNew) await layOut(lab, desk);
-    const bin = await withCommand(folder);
+    const bin = await createBin(folder, executable);
     const PATH = [bin, process.env.PATH].join(path.delimiter);
     const env = { ...environmentFor(cluster, kubeconfig), PATH };
     const api = await connect(kubeconfig, true);
     const fresh: LabSession = { api, lab, desk: { folder: desk, env }, progress: firstStep(lab, desk, language) };
     // the first start may have been interrupted
-    const known = isNew ? undefined : await progressOf(api).catch(() => undefined);
-    const { lab: place } = fresh.progress;
-    const progress = known ? { ...known, lab: place, desk, language: isChosen ? language : known.language } : (await begin(fresh, 0)).progress;
-    if (known && !isDeepStrictEqual(known, progress)) await saveProgress(api, progress);
-    print(...(isNew ? ["", ...readable(inLanguage(lab, language).intro)] : []), ...(await placeText(lab, progress)), "");
+    const saved = isNew ? undefined : await progressOf(api).catch(() => undefined);
+    const progress = saved
+      ? { ...saved, lab: fresh.progress.lab, desk, language: isLanguageChosen ? language : saved.language }
+      : (await begin(fresh, 0)).progress;
+    if (saved && !isDeepStrictEqual(saved, progress)) await saveProgress(api, progress);
     const shellEnv = { ...env, MOCKUBE_LANGUAGE: progress.language };
-    const own = await shellFor(process.env.SHELL || "sh", shellEnv, bin, path.join(folder, "shell"));
-    const terminals = await terminalsFor(own, desk);
+    const shell = await shellFor(process.env.SHELL || "sh", shellEnv, bin, path.join(folder, "shell"));
+    const terminals = await terminalsFor(shell, desk);
     page = await openPage(cluster, {
       more: labRoutes({ session: () => sessionWith(api, env), terminal: terminals !== undefined, after: () => labAfter(lab) }),
       terminals,
     });
-    print(`mockube ui: ${page.url}`);
-    const shell = words.length > 0 ? { words, env: shellEnv } : own;
-    process.exitCode = await runInTerminal(shell.words, shell.env, desk);
-  } finally {
-    page?.close();
-    await cluster.stop();
+    return { lab, progress, isNew, env: shellEnv, shell, pageUrl: page.url, stop };
+  } catch (error) {
+    await stop();
+    throw error;
   }
 }

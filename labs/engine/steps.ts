@@ -1,5 +1,5 @@
 /** What learners do in a lab, independent of the terminal. */
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 import { type CheckFailure, failuresOf, type CheckContext } from "./check.js";
 import { inTurnAt, run } from "./commands.js";
 import type { Lab, StepDefinition } from "./format.js";
@@ -20,7 +20,7 @@ export async function prepare({ desk, lab }: LabSession, step: number): Promise<
   const anew = namespace ? `kubectl delete namespace ${namespace} --ignore-not-found\nkubectl create namespace ${namespace}\n` : "";
   if (!anew && !before) return;
   const { code, stderr } = await inTurnAt(desk, () => run(anew + before, desk));
-  if (code !== 0) throw new CliError(`step ${step + 1} could not be prepared: ${stderr.trim()}`);
+  if (code !== 0) throw new UserError(`step ${step + 1} could not be prepared: ${stderr.trim()}`);
 }
 
 /** Goes to a step, and makes the snapshot to which `reset` returns. The tasks of an exam are prepared once, however often the learner comes back. */

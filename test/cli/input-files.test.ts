@@ -4,9 +4,9 @@ import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { admissionSettings } from "../../cluster/options/admission-config.js";
-import { auditLog } from "../../cli/audit.js";
+import { openAuditLog } from "../../cluster/options/audit-log.js";
 import { commandsFor } from "../../cli/commands.js";
-import { explain } from "../../client/user-error.js";
+import { describeError } from "../../client/user-error.js";
 import { readDescription } from "../../testing/load/description.js";
 import { warn } from "../../cli/print.js";
 import { createClientCaProvider } from "../../cluster/identity/client-ca.js";
@@ -36,19 +36,19 @@ describe.each<[string, string, (file: string) => Promise<unknown>]>([
   [
     "--audit-policy-file",
     "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metadata\n",
-    (auditPolicyFile) => auditLog({ auditPolicyFile } as never, warn),
+    (auditPolicyFile) => openAuditLog({ auditPolicyFile } as never, warn),
   ],
-  ["--admission-control-config-file", `${ADMISSION}plugins: []\n`, (file) => admissionSettings(file)],
+  ["--admission-control-config-file", `${ADMISSION}plugins: []\n`, (file) => admissionSettings(file, warn)],
   [
     "the configuration of an admission plugin",
     "apiVersion: pod-security.admission.config.k8s.io/v1\nkind: PodSecurityConfiguration\n",
-    async (file) => admissionSettings(await saved(`${ADMISSION}plugins: [{name: PodSecurity, path: ${JSON.stringify(file)}}]\n`)),
+    async (file) => admissionSettings(await saved(`${ADMISSION}plugins: [{name: PodSecurity, path: ${JSON.stringify(file)}}]\n`), warn),
   ],
   ["a load description", "objects:\n- template: {apiVersion: v1, kind: Pod}\n", readDescription],
   ["a load template", POD, async (file) => readDescription(await saved(`objects: [{template: ${JSON.stringify(file)}}]\n`))],
 ])("%s", (name, text, read) => {
   const lines = text.split("\n").length - 1;
-  const failure = (file: string): Promise<string> => read(file).then(() => "accepted", explain);
+  const failure = (file: string): Promise<string> => read(file).then(() => "accepted", describeError);
 
   it.each<[string, string | Uint8Array]>([
     ["empty documents around it", `---\n# none\n---\n${text}---\n`],

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { explain } from "../../client/user-error.js";
+import { describeError } from "../../client/user-error.js";
 import { buildOnce, mockube, run, type Started } from "./mockube.js";
 import { WAIT_MS } from "../support/wait-for.js";
 
@@ -100,7 +100,7 @@ describe("mistakes are explained", () => {
     );
   });
   it("a host that nobody knows", () => {
-    expect(explain(Object.assign(new Error("getaddrinfo"), { code: "ENOTFOUND", hostname: "box" }))).toMatch(/^this machine knows no host "box"/);
+    expect(describeError(Object.assign(new Error("getaddrinfo"), { code: "ENOTFOUND", hostname: "box" }))).toMatch(/^this machine knows no host "box"/);
   });
 });
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type ClusterApi, connect } from "../../cli/target.js";
+import { type ClusterApi, connect } from "../../client/remote/cluster-api.js";
 import { until } from "../support/cluster.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { type ClusterApi, connect } from "../../cli/target.js";
+import { type ClusterApi, connect } from "../../client/remote/cluster-api.js";
 import type { Cluster } from "../../cluster/index.js";
 import { until } from "../support/cluster.js";
 import { exec } from "../support/exec.js";

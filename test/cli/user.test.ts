@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { connect } from "../../cli/target.js";
+import { connect } from "../../client/remote/cluster-api.js";
 import { renderUserKubeconfig } from "../../client/kubeconfig/index.js";
 import { authority, issue } from "../support/pki.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";

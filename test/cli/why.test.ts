@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { targets } from "../../cli/why.js";
+import { parseTargetArguments } from "../../cluster/calls/target-arguments.js";
 import type { Explanation } from "../../cluster/index.js";
 import { set, tell } from "../controllers/why/support.js";
 import { Api } from "../support/http.js";
@@ -118,9 +118,9 @@ describe("mockube why", () => {
     expect(await why(...args)).toMatchObject({ code: 1, stdout: "", stderr: `mockube: ${text}\n` });
   });
   it("takes words as kubectl does", () => {
-    expect(targets(["pod", "a", "b"])).toEqual(["pod/a", "pod/b"]);
-    expect(targets(["pod/a", "sts/b"])).toEqual(["pod/a", "sts/b"]);
-    expect(() => targets(["pod", "pod/a"])).toThrow(
+    expect(parseTargetArguments(["pod", "a", "b"])).toEqual(["pod/a", "pod/b"]);
+    expect(parseTargetArguments(["pod/a", "sts/b"])).toEqual(["pod/a", "sts/b"]);
+    expect(() => parseTargetArguments(["pod", "pod/a"])).toThrow(
       "there is no need to specify a resource type as a separate argument when passing arguments in resource/name form",
     );
   });

@@ -42,7 +42,7 @@ function copyBuilt(from: string, to: string): void {
   for (const source of sources) {
     const at = source === "dist" ? path.join(buildOnce(), "dist") : path.join(ROOT, source);
     // COPY into a folder keeps a file's name
-    cpSync(at, path.join(to, source === "package.json" ? source : path.relative(path.basename(from), source)), { recursive: true });
+    cpSync(at, path.join(to, source === "package.json" ? source : path.relative(path.relative("/app", from), source)), { recursive: true });
   }
 }
 
@@ -63,6 +63,7 @@ if (process.getuid?.() === 0)
       expect(said("USER")).toBe("node");
 
       const enter = ["--userspec=1000:1000", root];
+      expect(execFileSync("chroot", [...enter, "/usr/bin/env", "mockube", "lab", "list"], { env, encoding: "utf8" })).toContain("first-pod");
       // the image's command, but on loopback and on any free port
       const command = [...JSON.parse(said("ENTRYPOINT")), ...JSON.parse(said("CMD"))].map((word) => (word === "0.0.0.0" ? "127.0.0.1" : word));
       const child = spawn("chroot", [...enter, "/usr/bin/env", ...command, "--port", "0", "--dns-port", "0"], { env, stdio: ["ignore", "pipe", "pipe"] });

@@ -44,7 +44,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   dns2: ["dns"],
   "@grpc/grpc-js": ["api/grpc"],
   commander: ["cli"],
-  pino: ["cli"],
+  pino: ["cli", "server/audit/log-file.ts"],
   picocolors: ["cli"],
   "yocto-spinner": ["cli"],
   "@lydell/node-pty": ["labs", "ui/server"],
@@ -60,8 +60,7 @@ const TOP_FOLDERS = new Set(files.filter((file) => file.includes("/")).map(topFo
 const sources = files.filter((file) => /\.tsx?$/.test(file) && layerOf(file) >= 0);
 
 function isAllowed(file: string, target: string): boolean {
-  if (!target.includes("/") || !TOP_FOLDERS.has(topFolder(target)))
-    return PACKAGES[target]?.some((folder) => within(file, folder)) ?? true;
+  if (!target.includes("/") || !TOP_FOLDERS.has(topFolder(target))) return PACKAGES[target]?.some((folder) => within(file, folder)) ?? true;
   if (topFolder(file) !== topFolder(target) && layerOf(target) <= layerOf(file)) return false;
   for (const [pattern, others] of Object.entries(ONLY)) {
     const own = pattern.replace("*", file.split("/")[1]);
@@ -149,10 +148,7 @@ describe("import rules", () => {
   it("programs in containers reach nothing of the host but the folders of volumes", () => {
     const programs = sources.filter((file) => within(file, "containers"));
     const host = /^node:(?!buffer$|crypto$|events$|http2?$|path$|stream$|stream\/promises$|zlib$)|^ws$/;
-    expect(programs.filter((file) => importsOf(file).some((target) => host.test(target)))).toEqual([
-      "containers/files/disk.ts",
-      "containers/kernel/secure.ts",
-    ]);
+    expect(programs.filter((file) => importsOf(file).some((target) => host.test(target)))).toEqual(["containers/files/disk.ts", "containers/kernel/secure.ts"]);
     // Node's HTTP servers can answer on a simulated connection, but its clients open sockets of the machine
     const httpClient = /import (?!type)[^;]*\b(request|get|connect|Agent|globalAgent|http2?)\b[^;]*"node:http2?"/;
     expect(programs.filter((file) => httpClient.test(read(file)))).toEqual([]);

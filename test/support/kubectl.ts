@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe } from "vitest";
 import { findProgram } from "../../scripts/bench/program.js";
-import { type ClusterApi, connect, requireSuccess } from "../../cli/target.js";
+import { type ClusterApi, connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { get } from "../../labs/engine/get.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
 import type { Doc, WatchEvent } from "./http.js";

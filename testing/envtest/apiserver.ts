@@ -6,7 +6,6 @@ import { request } from "node:http";
 import type { Socket } from "node:net";
 import path from "node:path";
 import { releaseOf } from "../../api/kinds/releases/index.js";
-import { print, tell } from "../../cli/print.js";
 import { ArgumentError, type EnvtestFlags, listOf, readArguments, getFlagValue } from "./arguments.js";
 import { PROTOCOL } from "./etcd.js";
 import { klogError } from "./klog.js";
@@ -17,32 +16,36 @@ import { hear, type EnvtestMessage, say, VERSION_VARIABLE } from "./wire.js";
 
 const kubernetesVersion = (): string | undefined => process.env[VERSION_VARIABLE] || undefined;
 
-/** Ends the process when the server has ended, with its exit code. */
-export async function runApiServer(words: readonly string[]): Promise<void> {
+interface Output {
+  readonly print: (line: string) => void;
+  readonly printError: (line: string) => void;
+}
+
+/** Runs until the API server has stopped, then exits the process with the server's exit code. */
+export async function runApiServer(words: readonly string[], { print, printError }: Output): Promise<void> {
+  const fail = (message: string): never => {
+    printError(message);
+    process.exit(1);
+  };
   let given: EnvtestFlags;
   try {
     given = readArguments(words);
   } catch (error) {
     if (!(error instanceof ArgumentError)) throw error;
-    return end(`Error: ${error.message}`);
+    return fail(`Error: ${error.message}`);
   }
   if (given.has("version")) return void print(`Kubernetes ${releaseOf(kubernetesVersion()).gitVersion}`);
   const etcd = listOf(given, "etcd-servers")?.[0];
-  if (!etcd) return end(klogError("--etcd-servers must be specified"));
+  if (!etcd) return fail(klogError("--etcd-servers must be specified"));
   const certDir = getFlagValue(given, "cert-dir");
   const folders = certDir ? [path.resolve(certDir)] : [];
   try {
-    stand(await connect(etcd), words, folders);
+    supervise(await connect(etcd), words, folders, printError);
   } catch (error) {
     // etcd has noticed first that envtest was killed
     if (isOrphan()) await removeLeftovers(folders);
-    end(klogError(`${etcd}: ${(error as Error).message}`));
+    fail(klogError(`${etcd}: ${(error as Error).message}`));
   }
-}
-
-function end(why: string): never {
-  tell(why);
-  process.exit(1);
 }
 
 function connect(etcd: string): Promise<Socket> {
@@ -55,15 +58,15 @@ function connect(etcd: string): Promise<Socket> {
   });
 }
 
-/** Represents the server until that has ended, a signal stops it, or its parent has ended. */
-function stand(connection: Socket, words: readonly string[], folders: string[]): void {
+/** Stands in for the API server until it exits, a signal stops it, or the parent process dies. */
+function supervise(connection: Socket, words: readonly string[], folders: string[], printError: Output["printError"]): void {
   let seen = Number.POSITIVE_INFINITY;
   let ready = false;
   let code: number | undefined;
-  let told = false;
+  let isStopping = false;
   const stop = (): void => {
     if (connection.destroyed) process.exit(1);
-    told = true;
+    isStopping = true;
     connection.end();
   };
   process.on("SIGTERM", stop).on("SIGINT", stop);
@@ -73,18 +76,18 @@ function stand(connection: Socket, words: readonly string[], folders: string[]):
   };
   whenOrphaned(() => (connection.destroyed ? void leave() : stop()));
   hear(connection, (line) => {
-    const said = line as EnvtestMessage;
-    if ("folders" in said) folders.push(...said.folders);
-    else if ("stderr" in said) tell(said.stderr);
-    else if ("seen" in said) seen = said.seen;
-    else if ("ready" in said) ready = true;
-    else code = said.exit;
+    const message = line as EnvtestMessage;
+    if ("folders" in message) folders.push(...message.folders);
+    else if ("stderr" in message) printError(message.stderr);
+    else if ("seen" in message) seen = message.seen;
+    else if ("ready" in message) ready = true;
+    else code = message.exit;
   });
   connection.on("error", () => {});
   connection.on("close", () => {
     if (isOrphan()) return void leave();
     // an API server outlives its etcd: this process stays to remove the folders if envtest is killed, too
-    if (ready && !told && code === undefined) setInterval(() => {}, 60_000);
+    if (ready && !isStopping && code === undefined) setInterval(() => {}, 60_000);
     else process.exit(code ?? 1);
   });
   say(connection, { words, cwd: process.cwd(), controllers: process.env.MOCKUBE_CONTROLLERS, kubernetesVersion: kubernetesVersion() });

@@ -6,7 +6,6 @@ import { writeSync } from "node:fs";
 import { createServer } from "node:http";
 import type { Socket } from "node:net";
 import path from "node:path";
-import { tell } from "../../cli/print.js";
 
 /** The name of the protocol between `kube-apiserver` and `etcd`, for the HTTP upgrade. */
 export const PROTOCOL = "mockube-apiserver";
@@ -35,7 +34,7 @@ const ANSWERS: Readonly<Record<string, string>> = {
 };
 
 /** Listens, and leaves the API server to host.ts. */
-export async function beginEtcd(words: readonly string[]): Promise<Etcd> {
+export async function beginEtcd(words: readonly string[], printError: (line: string) => void): Promise<Etcd> {
   if (words.some((word) => /^--?version$/.test(word))) {
     writeSync(1, `etcd Version: ${VERSION}\n`);
     process.exit();
@@ -43,7 +42,7 @@ export async function beginEtcd(words: readonly string[]): Promise<Etcd> {
   try {
     return await startEtcd(words);
   } catch (error) {
-    tell(`etcd: ${(error as Error).message}`);
+    printError(`etcd: ${(error as Error).message}`);
     process.exit(1);
   }
 }

@@ -5,8 +5,7 @@ import path from "node:path";
 import { createControllerFilter } from "../../cluster/options/controller-names.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import type { Logger } from "../../client/component/types.js";
-import { type AuditLog, auditLog } from "../../cli/audit.js";
-import { names } from "../../cli/flags.js";
+import { type AuditLog, openAuditLog } from "../../cluster/options/audit-log.js";
 import { readArguments, getFlagValue } from "./arguments.js";
 import type { Etcd } from "./etcd.js";
 import { klogError, klogLine } from "./klog.js";
@@ -20,7 +19,7 @@ import { hear, type EnvtestStart, say } from "./wire.js";
 const STATE = "mockube";
 
 /** Serves until a signal stops the process or its parent has ended. */
-export function hostApiServers(etcd: Etcd): void {
+export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
   const folders = new Set([etcd.dataDir]);
   const connections = new Set<Socket>();
   let last: Promise<void> = Promise.resolve();
@@ -35,7 +34,7 @@ export function hostApiServers(etcd: Etcd): void {
     hear(connection, (line) => {
       if (connections.size > 1) return refuse(connection, "mockube has one API server for each etcd, and this one has its own already");
       // the API server before may still be stopping
-      last = last.then(() => run(connection, line as EnvtestStart, etcd.dataDir, folders));
+      last = last.then(() => run(connection, line as EnvtestStart, { dataDir: etcd.dataDir, folders, warn }));
     });
   });
   const end = async (): Promise<void> => {
@@ -60,8 +59,15 @@ function refuse(connection: Socket, why: string): void {
   connection.end();
 }
 
-/** One API server, until the connection ends. */
-async function run(connection: Socket, { words, cwd, controllers, kubernetesVersion }: EnvtestStart, dataDir: string, folders: Set<string>): Promise<void> {
+interface HostContext {
+  readonly dataDir: string;
+  /** The folders to remove if envtest is killed. */
+  readonly folders: Set<string>;
+  readonly warn: (line: string) => void;
+}
+
+/** Runs one API server until the connection ends. */
+async function run(connection: Socket, { words, cwd, controllers, kubernetesVersion }: EnvtestStart, { dataDir, folders, warn }: HostContext): Promise<void> {
   const gone = once(connection, "end");
   let cluster: Cluster;
   let audit: AuditLog | undefined;
@@ -70,11 +76,11 @@ async function run(connection: Socket, { words, cwd, controllers, kubernetesVers
     const certDir = getFlagValue(given, "cert-dir");
     if (certDir) folders.add(path.resolve(cwd, certDir));
     say(connection, { folders: [...folders] });
-    const wanted = controllers ? names(controllers) : false;
+    const wanted = controllers ? controllers.split(",").flatMap((name) => name.trim() || []) : false;
     const verbosity = Number(getFlagValue(given, "v") ?? 0);
     const auditFlags = auditFlagsOf(given, cwd);
     const log = logOf(verbosity, (stderr) => say(connection, { stderr }));
-    audit = auditFlags && (await auditLog(auditFlags, (line) => log.warn({}, line)));
+    audit = auditFlags && (await openAuditLog(auditFlags, (line) => log.warn({}, line)));
     cluster = await startCluster({
       state: path.join(dataDir, STATE),
       environment: "none",
@@ -85,7 +91,7 @@ async function run(connection: Socket, { words, cwd, controllers, kubernetesVers
       kubernetesVersion,
       log,
       audit: audit?.settings,
-      ...(await optionsOf(given, cwd)),
+      ...(await optionsOf(given, cwd, warn)),
     });
   } catch (error) {
     return refuse(connection, (error as Error).message);

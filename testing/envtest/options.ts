@@ -7,11 +7,11 @@ import { readTokenFile } from "../../server/auth/token-file.js";
 import { FLAGS } from "../../server/http/flags.js";
 import { validatePluginFlags } from "../../server/pipeline/admission/plugin-flags.js";
 import { admissionSettings } from "../../cluster/options/admission-config.js";
-import type { AuditFlags } from "../../cli/audit.js";
+import type { AuditFlags } from "../../cluster/options/audit-log.js";
 import { type EnvtestFlags, listOf, getFlagValue } from "./arguments.js";
 
 /** The options of a cluster for those flags of kube-apiserver that have an effect. Relative paths start at `cwd`. Throws an Error in kube-apiserver's words. */
-export async function optionsOf(given: EnvtestFlags, cwd: string): Promise<ClusterOptions> {
+export async function optionsOf(given: EnvtestFlags, cwd: string, warn: (line: string) => void): Promise<ClusterOptions> {
   const file = (name: string): string | undefined => {
     const value = getFlagValue(given, name);
     return value ? path.resolve(cwd, value) : undefined;
@@ -20,7 +20,7 @@ export async function optionsOf(given: EnvtestFlags, cwd: string): Promise<Clust
   const tokenFile = file("token-auth-file");
   const port = Number(getFlagValue(given, "secure-port") ?? FLAGS["secure-port"]);
   const modes = listOf(given, "authorization-mode") ?? ["AlwaysAllow"];
-  complain([
+  throwAggregate([
     ...(port >= 1 && port <= 65535 ? [] : [`--secure-port ${port} must be between 1 and 65535, inclusive. It cannot be turned off with 0`]),
     ...modes.filter((mode) => !MODES.includes(mode)).map((mode) => `authorization-mode ${JSON.stringify(mode)} is not a valid mode`),
     ...validatePluginFlags(admission),
@@ -32,7 +32,7 @@ export async function optionsOf(given: EnvtestFlags, cwd: string): Promise<Clust
     serviceClusterIPRange: rangeOf((getFlagValue(given, "service-cluster-ip-range") || "10.0.0.0/24").split(",")),
     authorization: authorizationOf(modes),
     tokens: tokenFile ? readTokenFile(readFileSync(tokenFile), tokenFile) : undefined,
-    admission: await admissionSettings(file("admission-control-config-file"), admission),
+    admission: await admissionSettings(file("admission-control-config-file"), warn, admission),
     clientCaFile: file("client-ca-file"),
     serviceAccountIssuer: given.get("service-account-issuer"),
     serviceAccountKeyFile: given.get("service-account-key-file")?.map((name) => path.resolve(cwd, name)),
@@ -60,7 +60,7 @@ export function auditFlagsOf(given: EnvtestFlags, cwd: string): AuditFlags | und
 }
 
 /** Throws several errors as one. Source: apimachinery util/errors aggregate. */
-function complain(errors: readonly string[]): void {
+function throwAggregate(errors: readonly string[]): void {
   if (errors.length > 0) throw new Error(errors.length === 1 ? errors[0] : `[${errors.join(", ")}]`);
 }
 

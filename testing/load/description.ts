@@ -4,7 +4,7 @@ import { readYamlFile } from "../../cluster/copies/import-export/documents.js";
 import { toPortable } from "../../cluster/copies/import-export/portable.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { parseDuration } from "../../api/kinds/time.js";
-import { about } from "../../client/user-error.js";
+import { prefixError } from "../../client/user-error.js";
 import type { LoadRamp, LoadRate } from "./rate.js";
 import { compileTemplate, type Filler } from "./template.js";
 
@@ -44,7 +44,7 @@ export async function readDescription(file: string): Promise<LoadDescription> {
     return await describeLoad(value, at);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== undefined) throw error;
-    throw about(file, error as Error);
+    throw prefixError(file, error as Error);
   }
 }
 

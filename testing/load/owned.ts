@@ -1,8 +1,8 @@
 /** Finds and deletes what `mockube load` has made, and nothing else. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { collectionPath, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
-import type { ClusterApi } from "../../cli/target.js";
-import { CliError } from "../../client/user-error.js";
+import type { ClusterApi } from "../../client/remote/cluster-api.js";
+import { UserError } from "../../client/user-error.js";
 import { LOAD_LABEL } from "./description.js";
 
 /** An object that this run or an earlier one has made. */
@@ -19,7 +19,7 @@ export async function ownedBy(api: ClusterApi, name: string, resources: readonly
   const found: OwnedObject[] = [];
   for (const resource of [NAMESPACES, ...resources.filter(({ namespaced, name }) => !namespaced && name !== NAMESPACES.name)]) {
     const { code, body } = await api.ask("GET", `${collectionPath(resource)}?labelSelector=${encodeURIComponent(`${LOAD_LABEL}=${name}`)}`);
-    if (code !== 200) throw new CliError(body.message);
+    if (code !== 200) throw new UserError(body.message);
     for (const { metadata } of body.items ?? []) found.push({ path: `${collectionPath(resource)}/${encodeURIComponent(metadata.name)}`, uid: metadata.uid });
   }
   return found;
@@ -32,7 +32,7 @@ export async function removeOwned(api: ClusterApi, owned: readonly OwnedObject[]
     const options = { kind: "DeleteOptions", apiVersion: "v1", propagationPolicy: "Background", preconditions: { uid: one.uid } };
     const { code, body } = await api.ask("DELETE", one.path, options);
     if (code < 300) left.push(one);
-    else if (code !== 404 && code !== 409) throw new CliError(body.message);
+    else if (code !== 404 && code !== 409) throw new UserError(body.message);
   }
   for (const { path, uid } of left) {
     while (!signal.aborted) {
@@ -55,7 +55,7 @@ export async function makeNamespace(api: ClusterApi, name: string, load: string)
     metadata: { name, labels: { [LOAD_LABEL]: load } },
   });
   if (code === 409) return undefined;
-  if (code >= 300) throw new CliError(body.message);
+  if (code >= 300) throw new UserError(body.message);
   const path = `${collectionPath(NAMESPACES)}/${name}`;
   const began = performance.now();
   while (performance.now() - began < ACCOUNT_MS && (await api.ask("GET", `${path}/serviceaccounts/default`)).code === 404) await sleep(50);

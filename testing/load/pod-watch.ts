@@ -1,7 +1,7 @@
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { RestTransport } from "../../client/remote/transport.js";
-import type { ClusterApi } from "../../cli/target.js";
+import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { PodTimes } from "./pod-times.js";
 
 export interface PodWatch {

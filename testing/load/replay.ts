@@ -3,7 +3,7 @@ import type { Event as AuditEvent } from "../../api/kinds/schema/api/audit.v1.js
 import { jsonText } from "../../api/machinery/exact.js";
 import { isBuiltIn } from "../../cluster/copies/import-export/groups.js";
 import { parseJson } from "../../server/codec/json.js";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 import { MAX_LINE_LENGTH, readLines } from "./log-lines.js";
 import { type LoadRequest, MERGE_PATCH, STRATEGIC_PATCH } from "./request.js";
 
@@ -37,9 +37,9 @@ export async function* replay(file: string, speed: number, counts: ReplayCounts,
     hasText = true;
     hasEvents ||= line.includes('"requestURI"');
     if (line.startsWith("{") && !WRITE.test(line)) continue;
-    if (whole.length > MAX_LINE_LENGTH) throw new CliError(`${file}, line ${number}: this line has more than ${MAX_LINE_LENGTH / 1e6} million characters`);
+    if (whole.length > MAX_LINE_LENGTH) throw new UserError(`${file}, line ${number}: this line has more than ${MAX_LINE_LENGTH / 1e6} million characters`);
     const event = eventIn(line);
-    if (!event) throw new CliError(`${file}, line ${number}: this is no event of an audit log in JSON`);
+    if (!event) throw new UserError(`${file}, line ${number}: this is no event of an audit log in JSON`);
     if (!isPlayable(event)) continue;
     const time = Date.parse(event.requestReceivedTimestamp ?? "");
     first ??= time;
@@ -47,7 +47,7 @@ export async function* replay(file: string, speed: number, counts: ReplayCounts,
     counts[request ? "playable" : "incomplete"]++;
     if (request) yield request;
   }
-  if (hasText && !hasEvents && !signal.aborted) throw new CliError(`${file}: this file contains no audit events`);
+  if (hasText && !hasEvents && !signal.aborted) throw new UserError(`${file}: this file contains no audit events`);
 }
 
 function eventIn(line: string): AuditEvent | undefined {

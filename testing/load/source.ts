@@ -1,7 +1,7 @@
 /** Where the requests of a run come from, and what they need in the cluster. */
 import { discoverResources, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
-import { type ClusterApi, requireSuccess } from "../../cli/target.js";
-import { CliError } from "../../client/user-error.js";
+import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api.js";
+import { UserError } from "../../client/user-error.js";
 import type { LoadDescription } from "./description.js";
 import { makeNamespace, NAMESPACES, type OwnedObject, ownedBy, removeOwned } from "./owned.js";
 import { planLoad } from "./plan.js";
@@ -34,7 +34,7 @@ export async function describedSource(description: LoadDescription, { api, isCle
   const owned = (): Promise<OwnedObject[]> => ownedBy(api, name, [...new Set(resources.values())]);
   const left = await owned();
   if (left.length > 0 && !isCleaned)
-    throw new CliError(
+    throw new UserError(
       `an earlier run of ${name} has left ${left[0].path.split("/").slice(-2).join("/")}: --clean deletes what it made, before this run and after it`,
     );
   await removeOwned(api, left, signal);
@@ -46,7 +46,7 @@ export async function describedSource(description: LoadDescription, { api, isCle
     if (one) made.push(one);
     else {
       await removeOwned(api, made, signal);
-      throw new CliError(`there is a namespace ${namespace} that mockube load has not made: give the description another name, as in \`name: ${name}-load\``);
+      throw new UserError(`there is a namespace ${namespace} that mockube load has not made: give the description another name, as in \`name: ${name}-load\``);
     }
   }
   function* requests(): Generator<LoadRequest, void> {
@@ -69,7 +69,7 @@ async function resourcesOf({ objects }: LoadDescription, api: ClusterApi): Promi
     const all = versions.get(apiVersion) ?? discoverResources(discovery, apiVersion);
     versions.set(apiVersion, all);
     const resource = (await all).find((resource) => resource.kind === kind);
-    if (!resource) throw new CliError(`${api.access.url} has no kind ${kind} in ${apiVersion}`);
+    if (!resource) throw new UserError(`${api.access.url} has no kind ${kind} in ${apiVersion}`);
     found.set(one, resource);
   }
   return found;

@@ -25,24 +25,24 @@ process.on("disconnect", () => process.exit());
 /** How long the process waits for another connection: its start takes longer than to connect. */
 const IDLE_MS = 5000;
 
-interface DoormanAnswer {
+interface BrokerResponse {
   readonly id: number;
   readonly code?: string;
 }
 
 /** The address is 127.0.0.1 by default. Errors: the system's. */
-export interface Doorman {
+export interface SocketBroker {
   listen(port: number, address?: string): Promise<Server>;
   /** Opens a UDP port. */
   bind(port: number, address?: string): Promise<DatagramSocket>;
   connect(port: number, address?: string): Promise<Socket>;
-  /** Ends the process. The next question starts it again. */
+  /** Ends the process. The next request starts it again. */
   close(): void;
 }
 
 /** `owner`: a process in the namespace. */
-export function createDoorman({ nsenter }: NamespaceTools, owner: number, idleMs = IDLE_MS): Doorman {
-  const waiting = new Map<number, (answer: Omit<DoormanAnswer, "id">, handle?: unknown) => void>();
+export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, idleMs = IDLE_MS): SocketBroker {
+  const waiting = new Map<number, (response: Omit<BrokerResponse, "id">, handle?: unknown) => void>();
   let child: ChildProcess | undefined;
   let timer: NodeJS.Timeout | undefined;
   let last = 0;
@@ -51,7 +51,7 @@ export function createDoorman({ nsenter }: NamespaceTools, owner: number, idleMs
     if (child?.connected) child.disconnect();
     child = undefined;
     clearTimeout(timer);
-    for (const answer of waiting.values()) answer({ code: "ECONNABORTED" });
+    for (const settle of waiting.values()) settle({ code: "ECONNABORTED" });
   }
   function start(): ChildProcess {
     const started = spawn(nsenter, [`--target=${owner}`, "--user", "--net", "--preserve-credentials", process.execPath, "-e", SCRIPT], {
@@ -60,13 +60,13 @@ export function createDoorman({ nsenter }: NamespaceTools, owner: number, idleMs
       stdio: ["ignore", "ignore", "ignore", "ipc"],
       detached: true,
     });
-    started.on("message", ({ id, code }: DoormanAnswer, handle) => waiting.get(id)?.({ code }, handle));
+    started.on("message", ({ id, code }: BrokerResponse, handle) => waiting.get(id)?.({ code }, handle));
     started.on("error", () => {});
     started.on("close", () => child === started && close());
     return started;
   }
   /** Asks for one socket. */
-  const asking =
+  const request =
     <T>(what: "listen" | "bind" | "connect") =>
     (port: number, address = "127.0.0.1"): Promise<T> => {
       clearTimeout(timer);
@@ -82,5 +82,5 @@ export function createDoorman({ nsenter }: NamespaceTools, owner: number, idleMs
         });
       });
     };
-  return { listen: asking("listen"), bind: asking("bind"), connect: asking("connect"), close };
+  return { listen: request("listen"), bind: request("bind"), connect: request("connect"), close };
 }

@@ -1,27 +1,27 @@
-/** Connections to the cluster that leave HTTP after their first request. */
+/** Opens raw connections to the control API with an HTTP upgrade. */
 import { type IncomingMessage, request } from "node:http";
 import type { Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
 import { createTransport } from "../../client/remote/transport.js";
-import { requireSuccess } from "../../cli/target.js";
-import { CliError } from "../../client/user-error.js";
+import { requireSuccess } from "../../client/remote/cluster-api.js";
+import { UserError } from "../../client/user-error.js";
 
-/** `route`: below `/mockube/`. Throws a CliError with the server's refusal. */
-export type OpenLine = (route: string, query: Readonly<Record<string, string | number | undefined>>) => Promise<Socket>;
+/** `route`: below `/mockube/`. Throws a UserError if the server refuses the upgrade. */
+export type OpenConnection = (route: string, query: Readonly<Record<string, string | number | undefined>>) => Promise<Socket>;
 
-async function refusalIn(response: IncomingMessage, url: string): Promise<never> {
-  const said = await text(response);
-  if (said.startsWith("{")) await requireSuccess(Promise.resolve({ code: response.statusCode ?? 500, body: JSON.parse(said) }));
-  throw new CliError(`${url} is not a cluster of mockube's: it says ${JSON.stringify(said.trim().slice(0, 80))}`);
+async function throwResponseError(response: IncomingMessage, url: string): Promise<never> {
+  const body = await text(response);
+  if (body.startsWith("{")) await requireSuccess(Promise.resolve({ code: response.statusCode ?? 500, body: JSON.parse(body) }));
+  throw new UserError(`${url} is not a cluster of mockube's: it says ${JSON.stringify(body.trim().slice(0, 80))}`);
 }
 
-export function linesTo(access: ServerAccess): OpenLine {
+export function upgradeConnector(access: ServerAccess): OpenConnection {
   const server = createTransport(access);
   const { host, pathname } = new URL(access.url);
   return async (route, query) => {
     const socket = await server.connect().catch((error: NodeJS.ErrnoException) => {
-      throw new CliError(`nobody answers at ${access.url} (${error.code ?? error.message}), where the kubeconfig says that the cluster is`);
+      throw new UserError(`nobody answers at ${access.url} (${error.code ?? error.message}), where the kubeconfig says that the cluster is`);
     });
     const given = Object.entries(query).flatMap(([name, value]): [string, string][] => (value === undefined ? [] : [[name, String(value)]]));
     const path = `${pathname.replace(/\/$/, "")}/mockube/${route}?${new URLSearchParams(given)}`;
@@ -32,7 +32,7 @@ export function linesTo(access: ServerAccess): OpenLine {
           socket.unshift(head);
           resolve(socket.setNoDelay().on("error", () => socket.destroy()));
         })
-        .on("response", (response) => refusalIn(response, access.url).catch(reject))
+        .on("response", (response) => throwResponseError(response, access.url).catch(reject))
         .on("error", reject)
         .end();
     });

@@ -1,4 +1,4 @@
-/** Prepares what one start of the process finds around it: files, variables, and a network. */
+/** Prepares the files, environment variables and network for one start of the process. */
 import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
@@ -7,25 +7,37 @@ import type { RunContainer, RunFile, WantedPort } from "../../cluster/run/messag
 import { removeFolder, temporaryFolder } from "../../cluster/state/temporary/index.js";
 import { createShutdownStack, type ShutdownStack } from "../../cluster/shutdown-stack.js";
 import { TOKEN_MOUNT } from "../../kubelet/ports.js";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 import { findTools } from "../namespaces/tools.js";
-import { warn } from "../../cli/print.js";
-import type { RunFlags } from "../../cli/run.js";
 import { openMounts, wordsToJoin } from "./mounts.js";
 import { argumentsOf, isWithin, kubeconfigFor, variablesOf, withRoot } from "./plan.js";
 import { type ClusterSide, connectToMachine, openPodNetwork, type PodNetwork } from "./pod-network.js";
 import { linkVolumes, type PlacedVolume, placeVolumes, volumeFolder, writeVolume } from "./volumes.js";
 
+export interface RunOptions {
+  readonly namespace?: string;
+  readonly container?: string;
+  readonly network: "host" | "pod";
+  /** Maps ports of the pod to ports of this machine. */
+  readonly port?: ReadonlyMap<number, number>;
+  /** Whether the container's arguments are appended to the command. */
+  readonly args: boolean;
+  /** Whether volumes are mounted at their paths. */
+  readonly mounts: boolean;
+  readonly restart?: boolean;
+}
+
 export interface RunSettings {
-  readonly flags: RunFlags;
+  readonly options: RunOptions;
   /** The user's command, with the path of its program first. */
   readonly words: readonly string[];
   readonly server: string;
   readonly namespace: string;
   readonly cluster: ClusterSide;
+  readonly warn: (...lines: readonly string[]) => void;
 }
 
-export interface Surroundings {
+export interface RunEnvironment {
   readonly words: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   /** Connects to the process at a port of the pod; undefined if it does not listen there. */
@@ -42,11 +54,14 @@ async function connectHere(port: number): Promise<Socket> {
 }
 
 /** The ports of the pod at which another program of this machine listens. It must not get the pod's connections, or probes would succeed for it. */
-async function takenPorts({ ports }: RunContainer, flags: RunFlags): Promise<number[]> {
-  const isTaken = async (port: number): Promise<boolean> => (await connectHere(flags.port?.get(port) ?? port).catch(() => undefined))?.destroy() !== undefined;
+async function takenPorts({ ports }: RunContainer, { options, warn }: RunSettings): Promise<number[]> {
+  const isTaken = async (port: number): Promise<boolean> =>
+    (await connectHere(options.port?.get(port) ?? port).catch(() => undefined))?.destroy() !== undefined;
   const taken = (await Promise.all(ports.map(async (port) => ((await isTaken(port)) ? [port] : [])))).flat();
   for (const port of taken)
-    warn(`port ${flags.port?.get(port) ?? port} is in use on this machine. Use --network pod, or let the program listen elsewhere and say --port ${port}=PORT`);
+    warn(
+      `port ${options.port?.get(port) ?? port} is in use on this machine. Use --network pod, or let the program listen elsewhere and say --port ${port}=PORT`,
+    );
   return taken;
 }
 
@@ -61,11 +76,11 @@ async function openNamespaces(
   folder: string,
   volumes: readonly PlacedVolume[],
   container: RunContainer,
-  { flags, cluster }: RunSettings,
+  { options, cluster, warn }: RunSettings,
   undo: ShutdownStack,
 ): Promise<JoinedNamespaces | undefined> {
-  const hasNetwork = flags.network === "pod";
-  if (!flags.mounts) return undefined;
+  const hasNetwork = options.network === "pod";
+  if (!options.mounts) return undefined;
   try {
     if (process.platform !== "linux") throw new Error("only Linux has them");
     const tools = findTools(hasNetwork ? ["ip"] : []);
@@ -79,20 +94,20 @@ async function openNamespaces(
     return { words, network };
   } catch (error) {
     const why = `this machine lets you make no namespaces (${(error as Error).message})`;
-    if (hasNetwork) throw new CliError(`--network pod does not work here: ${why}`);
+    if (hasNetwork) throw new UserError(`--network pod does not work here: ${why}`);
     warn(`the volumes are not at their paths but in $MOCKUBE_ROOT: ${why}`);
     return undefined;
   }
 }
 
-export async function prepareSurroundings(container: RunContainer, settings: RunSettings): Promise<Surroundings> {
-  const { flags, words, namespace } = settings;
+export async function prepareRunEnvironment(container: RunContainer, settings: RunSettings): Promise<RunEnvironment> {
+  const { options, words, namespace } = settings;
   const undo = createShutdownStack();
   const folder = temporaryFolder();
   undo.add(() => removeFolder(folder));
   try {
-    // the files about names belong to the pod's network
-    const ofNetwork = flags.network === "pod" ? [] : container.mounts.filter(({ kind }) => kind === "file").map((mount) => mount.path);
+    // the files for name resolution belong to the pod's network
+    const ofNetwork = options.network === "pod" ? [] : container.mounts.filter(({ kind }) => kind === "file").map((mount) => mount.path);
     const volumes = placeVolumes(folder, container.mounts).filter((volume) => !ofNetwork.includes(volume.path));
     const root = path.join(folder, "root");
     const needed = [process.cwd(), folder, ...words.filter((word) => path.isAbsolute(word) && existsSync(word))];
@@ -104,13 +119,13 @@ export async function prepareSurroundings(container: RunContainer, settings: Run
     const kubeconfig = path.join(folder, "kubeconfig");
     const account = volumes.find((volume) => volume.path === TOKEN_MOUNT)?.source;
     writeFileSync(kubeconfig, JSON.stringify(kubeconfigFor(joined?.network ? `https://${host}:${port}` : settings.server, namespace, account)));
-    const taken = joined?.network ? [] : await takenPorts(container, flags);
-    const args = flags.args ? argumentsOf(container).map((word) => withRoot(word, root, unmounted)) : [];
+    const taken = joined?.network ? [] : await takenPorts(container, settings);
+    const args = options.args ? argumentsOf(container).map((word) => withRoot(word, root, unmounted)) : [];
     return {
       words: [...(joined?.words ?? []), ...words, ...args],
       env: variablesOf(process.env, container, { root, unmounted, kubeconfig, server: joined?.network ? undefined : new URL(settings.server) }),
       async connect({ port: asked, isNamed, isLocal }) {
-        const own = flags.port?.get(asked);
+        const own = options.port?.get(asked);
         if (joined?.network) return joined.network.connect(own ?? asked, isLocal).catch(() => undefined);
         // pods must not reach other programs of this machine through this pod
         return (isNamed || own !== undefined) && !taken.includes(asked) ? connectHere(own ?? asked).catch(() => undefined) : undefined;

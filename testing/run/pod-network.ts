@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { connect, type Server, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { type RunContainer, splice } from "../../cluster/run/messages.js";
-import { createDoorman } from "../namespaces/socket-broker.js";
+import { createSocketBroker } from "../namespaces/socket-broker.js";
 import { hold } from "../namespaces/holder.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
 import { createNames, MACHINE_ADDRESS } from "./dns.js";
@@ -37,8 +37,8 @@ const USUAL_PORTS = [22, 80, 443];
 const DNS_PORT = 53;
 /** Where a DNS message has the number of its answers. Source: RFC 1035, 4.1.1. */
 const ANSWER_COUNT = 6;
-/** Probes come every few seconds, and each would start the doorman again. */
-const DOORMAN_IDLE_MS = 60_000;
+/** Probes come every few seconds, and each would start the broker again. */
+const BROKER_IDLE_MS = 60_000;
 
 /** The cluster, for a process that has the pod's network. */
 export interface ClusterSide {
@@ -73,8 +73,8 @@ function machinePorts(): number[] {
 export async function openPodNetwork(tools: NamespaceTools, owner: number, { address, mounts }: RunContainer, cluster: ClusterSide): Promise<PodNetwork> {
   const enter = [tools.nsenter, `--target=${owner}`, "--user", "--preserve-credentials", tools.unshare, "--net"];
   const gateway = await hold([...enter, "sh", "-euc", SETUP, "sh", String(owner), address]);
-  const doorman = createDoorman(tools, Number(gateway.line), DOORMAN_IDLE_MS);
-  const inner = createDoorman(tools, owner);
+  const broker = createSocketBroker(tools, Number(gateway.line), BROKER_IDLE_MS);
+  const inner = createSocketBroker(tools, owner);
   const resolver = mounts.flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : [])).join("");
   const names = createNames(cluster.ask, /^search (.*)/m.exec(resolver)?.[1].split(" ") ?? []);
   const servers = new Map<number, Promise<Server | undefined>>();
@@ -91,7 +91,7 @@ export async function openPodNetwork(tools: NamespaceTools, owner: number, { add
   }
 
   async function update(): Promise<void> {
-    const listen = async (port: number): Promise<Server> => (await doorman.listen(port, "0.0.0.0")).on("connection", pass).on("error", () => {});
+    const listen = async (port: number): Promise<Server> => (await broker.listen(port, "0.0.0.0")).on("connection", pass).on("error", () => {});
     for (const port of [...USUAL_PORTS, ...cluster.ports(), ...machinePorts()])
       if (!servers.has(port))
         servers.set(
@@ -102,7 +102,7 @@ export async function openPodNetwork(tools: NamespaceTools, owner: number, { add
   }
 
   const [, nameServer] = /^nameserver (\S+)/m.exec(resolver) ?? [];
-  const dns = await doorman.bind(DNS_PORT, nameServer);
+  const dns = await broker.bind(DNS_PORT, nameServer);
   dns.on("error", () => {});
   let isClosed = false;
   dns.on("message", async (question, from) => {
@@ -113,12 +113,12 @@ export async function openPodNetwork(tools: NamespaceTools, owner: number, { add
   });
   await update();
   return {
-    connect: (port, isLocal) => (isLocal ? inner.connect(port) : doorman.connect(port, address)),
+    connect: (port, isLocal) => (isLocal ? inner.connect(port) : broker.connect(port, address)),
     update,
     async close() {
       isClosed = true;
       dns.close();
-      doorman.close();
+      broker.close();
       inner.close();
       for (const server of await Promise.all(servers.values())) server?.close();
       await gateway.close();

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { constants } from "node:os";
 import path from "node:path";
-import { CliError } from "../../client/user-error.js";
+import { UserError } from "../../client/user-error.js";
 import { findProgram } from "../namespaces/tools.js";
 import { withWatchdog } from "../process/watchdog.js";
 
@@ -22,8 +22,8 @@ const AFTER_WRAPPER_MS = 10_000;
 export function withProgram([name = "", ...args]: readonly string[]): readonly string[] {
   if (process.platform === "win32") return [name, ...args];
   const program = name.includes("/") ? findProgram(path.basename(name), path.resolve(path.dirname(name))) : findProgram(name, process.env.PATH ?? "");
-  if (!program && name.includes("/") && existsSync(name)) throw new CliError(`${name}: permission denied`, 126);
-  if (!program) throw new CliError(`${name}: command not found`, 127);
+  if (!program && name.includes("/") && existsSync(name)) throw new UserError(`${name}: permission denied`, 126);
+  if (!program) throw new UserError(`${name}: command not found`, 127);
   return [program, ...args];
 }
 

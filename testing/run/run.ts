@@ -1,24 +1,22 @@
-/** `mockube run`: does what the cluster says about the container, until the process has ended. */
+/** `mockube run`: starts and stops a local process as the kubelet would a container. */
 import type { Socket } from "node:net";
 import { createLimiter } from "../../client/limiter.js";
 import { exchangeMessages, type FromProcess, type RunContainer, splice, type ToProcess } from "../../cluster/run/messages.js";
-import { connect, requireSuccess } from "../../cli/target.js";
-import { CliError } from "../../client/user-error.js";
-import { linesOf, warn } from "../../cli/print.js";
-import type { RunFlags } from "../../cli/run.js";
-import { linesTo, type OpenLine } from "./connection.js";
+import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
+import { UserError } from "../../client/user-error.js";
+import { upgradeConnector, type OpenConnection } from "./connection.js";
 import { startProcess, type UserProcess, withProgram } from "./process.js";
-import { prepareSurroundings, type RunSettings, type Surroundings } from "./environment.js";
+import { prepareRunEnvironment, type RunOptions, type RunSettings, type RunEnvironment } from "./environment.js";
 
 /** After this time without a pod, the user learns what the workload waits for. */
-const PATIENCE_MS = 5000;
+const EXPLAIN_AFTER_MS = 5000;
 /** Source: pkg/kubelet/kuberuntime minimumGracePeriodInSeconds. */
 const SHORTEST_GRACE_MS = 2000;
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 interface ProcessRun {
   readonly start: number;
-  readonly around: Surroundings;
+  readonly environment: RunEnvironment;
   readonly process: UserProcess;
   /** The kubelet stops the container, so the next one starts the process again. */
   isStopped?: boolean;
@@ -45,20 +43,20 @@ class WorkloadRun {
   hasStarted = false;
 
   constructor(
-    line: Socket,
-    private readonly open: OpenLine,
+    socket: Socket,
+    private readonly open: OpenConnection,
     settings: Omit<RunSettings, "cluster">,
   ) {
     const connectTo = (address: string, port: number): Promise<Socket> => open("run/connect", { run: this.run, address, port });
     this.settings = { ...settings, cluster: { ports: () => this.ports, connect: connectTo, ask: (question) => this.ask(question) } };
     this.send = exchangeMessages<ToProcess, FromProcess>(
-      line,
-      (message) => void this.inTurn(() => this.hear(message)).catch((error: Error) => this.fail(error)),
+      socket,
+      (message) => void this.inTurn(() => this.handle(message)).catch((error: Error) => this.fail(error)),
     );
-    line.on("close", () => this.fail(new CliError("the cluster has stopped")));
+    socket.on("close", () => this.fail(new UserError("the cluster has stopped")));
   }
 
-  /** The user wants the end. */
+  /** Forwards a signal from the user, and ends the run when the process exits. */
   stop(signal: NodeJS.Signals): void {
     this.isEnding = true;
     void this.inTurn(async () => (this.current ? this.current.process.signal(signal) : this.finish(0)));
@@ -80,7 +78,7 @@ class WorkloadRun {
     return new Promise((resolve) => this.questions.set(id, resolve));
   }
 
-  private async hear(message: ToProcess): Promise<void> {
+  private async handle(message: ToProcess): Promise<void> {
     const { current } = this;
     switch (message.type) {
       case "hello":
@@ -89,15 +87,15 @@ class WorkloadRun {
       case "start":
         return this.start(message.start, message.container);
       case "files":
-        return current?.around.updateFiles(message.mount, message.files);
+        return current?.environment.updateFiles(message.mount, message.files);
       case "ports":
         this.ports = message.ports;
-        return current?.around.updatePorts();
+        return current?.environment.updatePorts();
       case "signal":
         if (current?.start !== message.start) return;
         return message.signal === "SIGTERM" ? this.terminate(current) : this.kill(current);
       case "connect":
-        return void this.accept(message.id, current?.around.connect(message));
+        return void this.accept(message.id, current?.environment.connect(message));
       case "answer":
         this.questions.get(message.id)?.(message.message === undefined ? undefined : Buffer.from(message.message, "base64"));
         this.questions.delete(message.id);
@@ -127,45 +125,53 @@ class WorkloadRun {
     // the last process may still have the ports
     await this.ended;
     if (this.isEnding) return;
-    const around = await prepareSurroundings(container, this.settings);
-    warn(`the program ${this.hasStarted ? "starts again in" : "runs as"} pod/${container.pod}`);
+    const environment = await prepareRunEnvironment(container, this.settings);
+    this.settings.warn(`the program ${this.hasStarted ? "starts again in" : "runs as"} pod/${container.pod}`);
     this.hasStarted = true;
-    const process = startProcess(around.words, around.env, (stream, bytes) => this.send({ type: "output", start, stream, bytes: bytes.toString("base64") }));
-    this.current = { start, around, process };
+    const process = startProcess(environment.words, environment.env, (stream, bytes) =>
+      this.send({ type: "output", start, stream, bytes: bytes.toString("base64") }),
+    );
+    this.current = { start, environment, process };
     this.ended = this.follow(this.current).catch(this.finish);
   }
 
   private async follow(run: ProcessRun): Promise<void> {
     const code = await run.process.exited.finally(() => {
       this.current = undefined;
-      return run.around.close();
+      return run.environment.close();
     });
-    const isLast = this.isEnding || !(run.isStopped || this.settings.flags.restart);
+    const isLast = this.isEnding || !(run.isStopped || this.settings.options.restart);
     this.send({ type: "exit", start: run.start, code, isLast });
-    if (!isLast) return warn(`the program has ended with code ${code}. It starts again when the kubelet starts a container of the workload`);
+    if (!isLast) return this.settings.warn(`the program has ended with code ${code}. It starts again when the kubelet starts a container of the workload`);
     this.isEnding = true;
     this.finish(this.failure ?? code);
   }
 }
 
 /** Returns the exit code of the process. */
-export async function runWorkload(kubeconfig: readonly string[], workload: string, command: readonly string[], flags: RunFlags): Promise<number> {
-  if (flags.network === "pod" && !flags.mounts) throw new CliError("--network pod needs the pod's /etc/resolv.conf, so it does not work with --no-mounts");
-  if (!workload.includes("/")) throw new CliError(`write the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`);
+export async function runWorkload(
+  kubeconfig: readonly string[],
+  workload: string,
+  command: readonly string[],
+  options: RunOptions,
+  warn: RunSettings["warn"],
+): Promise<number> {
+  if (options.network === "pod" && !options.mounts) throw new UserError("--network pod needs the pod's /etc/resolv.conf, so it does not work with --no-mounts");
+  if (!workload.includes("/")) throw new UserError(`write the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`);
   const words = withProgram(command);
   const api = await connect(kubeconfig);
-  const namespace = flags.namespace || api.namespace;
-  const open = linesTo(api.access);
-  const line = await open("run", { workload, namespace, container: flags.container, network: flags.network });
-  const run = new WorkloadRun(line, open, { flags, words, namespace, server: api.access.url });
+  const namespace = options.namespace || api.namespace;
+  const open = upgradeConnector(api.access);
+  const socket = await open("run", { workload, namespace, container: options.container, network: options.network });
+  const run = new WorkloadRun(socket, open, { options, words, namespace, server: api.access.url, warn });
   for (const signal of SIGNALS) process.on(signal, () => run.stop(signal));
   const explain = async (): Promise<void> => {
     const { text } = await requireSuccess(api.ask("GET", `/mockube/why?${new URLSearchParams({ object: workload, namespace })}`));
-    if (!run.hasStarted) warn("no container of the workload has started yet:", ...linesOf(text));
+    if (!run.hasStarted) warn("no container of the workload has started yet:", ...text.split("\n"));
   };
-  setTimeout(() => void (run.hasStarted || explain().catch(() => {})), PATIENCE_MS).unref();
+  setTimeout(() => void (run.hasStarted || explain().catch(() => {})), EXPLAIN_AFTER_MS).unref();
   const result = await run.result;
-  await new Promise<void>((resolve) => (line.destroyed ? resolve() : line.on("close", resolve).end()));
+  await new Promise<void>((resolve) => (socket.destroyed ? resolve() : socket.on("close", resolve).end()));
   if (result instanceof Error) throw result;
   return result;
 }

@@ -7,7 +7,7 @@ import type { Cluster } from "../../cluster/index.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { ApiError } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import { CliError, explain } from "../../client/user-error.js";
+import { UserError, describeError } from "../../client/user-error.js";
 import { fileAt, sendFile } from "./files.js";
 import { isFromElsewhere, isNameOf } from "./hosts.js";
 import { acceptSockets } from "./sockets.js";
@@ -15,7 +15,7 @@ import type { Terminals } from "./terminal.js";
 
 /** What a token opens. */
 export interface PageSite {
-  /** The routes by method and path: `GET film`, `POST lab/check`. */
+  /** The routes by method and path, such as `GET film`. */
   readonly routes: ControlRoutes;
   /** The cluster whose /api, /apis and /mockube can be read. */
   readonly cluster?: Pick<Cluster, "app" | "token">;
@@ -62,7 +62,7 @@ async function bodyOf(request: IncomingMessage): Promise<Buffer> {
   let length = 0;
   for await (const piece of request as AsyncIterable<Buffer>) {
     length += piece.length;
-    if (length > MAX_BODY_BYTES) throw new CliError("this is too long");
+    if (length > MAX_BODY_BYTES) throw new UserError("this is too long");
     pieces.push(piece);
   }
   return Buffer.concat(pieces);
@@ -100,7 +100,7 @@ export async function openPages(host: string, port: number, siteOf: SiteFinder):
     } catch (error) {
       if (response.headersSent) response.destroy();
       else if (error instanceof ApiError) answer(response, error.code, error.status);
-      else answer(response, error instanceof CliError ? 409 : 500, { message: explain(error) });
+      else answer(response, error instanceof UserError ? 409 : 500, { message: describeError(error) });
     }
   });
   const endSockets = acceptSockets(server, host, siteOf);

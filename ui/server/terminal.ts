@@ -1,7 +1,6 @@
-/** The terminals of pages. That of `mockube lab` is a shell on this machine, with the rights of the user who started mockube. */
+/** Connects the page's terminal to a shell. A local shell has the permissions of the user who started mockube. */
 import type { WebSocket } from "ws";
 import type { TerminalMessage } from "../terminal/protocol.js";
-import type { LearnerShell } from "../../labs/engine/shell.js";
 
 export type Terminals = (socket: WebSocket) => void;
 
@@ -30,17 +29,17 @@ export function joinPage(socket: WebSocket, shell: TerminalShell): void {
     if (unread > MOST_UNREAD) shell.pause();
   });
   shell.onExit(() => socket.close());
-  const hear = (said: TerminalMessage): void => {
-    if ("keys" in said) shell.write(said.keys);
-    else if ("read" in said) {
-      unread -= said.read;
+  const handle = (message: TerminalMessage): void => {
+    if ("keys" in message) shell.write(message.keys);
+    else if ("read" in message) {
+      unread -= message.read;
       if (unread <= MOST_UNREAD) shell.resume();
-    } else shell.resize(said.columns, said.rows);
+    } else shell.resize(message.columns, message.rows);
   };
   socket.on("error", () => {});
   socket.on("message", (message) => {
     try {
-      hear(JSON.parse(String(message)) as TerminalMessage);
+      handle(JSON.parse(String(message)) as TerminalMessage);
     } catch {
       // the message is invalid, or the shell has just ended
       socket.close();
@@ -50,8 +49,13 @@ export function joinPage(socket: WebSocket, shell: TerminalShell): void {
   socket.on("close", () => shell.kill());
 }
 
+export interface ShellCommand {
+  readonly words: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+}
+
 /** Opens a shell for each page that asks for one. Undefined on systems that the library does not support. */
-export async function terminalsFor({ words: [command = "", ...args], env }: LearnerShell, folder: string): Promise<Terminals | undefined> {
+export async function terminalsFor({ words: [command = "", ...args], env }: ShellCommand, folder: string): Promise<Terminals | undefined> {
   const library = await import("@lydell/node-pty").catch(() => undefined);
   if (!library) return undefined;
   return (socket) => joinPage(socket, library.spawn(command, args, { name: "xterm-256color", cwd: folder, env }));

@@ -2,7 +2,7 @@
 import { closeSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { release } from "node:os";
-import { createDoorman, type Doorman } from "../../../testing/namespaces/socket-broker.js";
+import { createSocketBroker, type SocketBroker } from "../../../testing/namespaces/socket-broker.js";
 import { variablesOf, wordsToEnter } from "./entrance.js";
 import { openFolder } from "./folder.js";
 import { openNamespaces, type SandboxNamespaces } from "./namespaces.js";
@@ -17,7 +17,7 @@ const LONGEST_MS = 60 * 60 * 1000;
 
 interface OpenedSandbox {
   readonly namespaces: SandboxNamespaces;
-  readonly doorman: Doorman;
+  readonly broker: SocketBroker;
   readonly servers: readonly Server[];
 }
 
@@ -26,12 +26,12 @@ const prepare = (connection: Socket): Socket => connection.setNoDelay().on("erro
 
 async function open(tools: SandboxTools, { ports, ...options }: SandboxOptions): Promise<OpenedSandbox> {
   const namespaces = await openNamespaces(tools, options);
-  const doorman = createDoorman(tools, namespaces.owner);
+  const broker = createSocketBroker(tools, namespaces.owner);
   try {
     const wanted = Object.entries(ports);
-    const servers = await Promise.all(wanted.map(([port]) => doorman.listen(Number(port)))).finally(doorman.close);
+    const servers = await Promise.all(wanted.map(([port]) => broker.listen(Number(port)))).finally(broker.close);
     for (const [i, [, enter]] of wanted.entries()) servers[i]?.on("connection", (connection) => enter(prepare(connection))).on("error", () => {});
-    return { namespaces, doorman, servers };
+    return { namespaces, broker, servers };
   } catch (error) {
     await namespaces.close();
     throw error;
@@ -49,10 +49,10 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, plac
       if (opened === opening) opened = undefined;
     };
     // if the machine has ended it, the next command begins a new one
-    opening.then(async ({ namespaces, doorman, servers }) => {
+    opening.then(async ({ namespaces, broker, servers }) => {
       await namespaces.ended;
       forget();
-      doorman.close();
+      broker.close();
       for (const server of servers) server.close();
     }, forget);
     return opening;
@@ -95,7 +95,7 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, plac
     },
     async connect(port) {
       opened ??= begin();
-      return prepare(await (await opened).doorman.connect(port));
+      return prepare(await (await opened).broker.connect(port));
     },
     async close() {
       isClosed = true;

@@ -3,7 +3,7 @@ import { decodeKubeconfig } from "../../../client/kubeconfig/fields.js";
 import type { Why } from "../../../cluster/calls/why.js";
 import type { Process, Program } from "../../../containers/program.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
-import { targets } from "../../../cli/why.js";
+import { parseTargetArguments } from "../../../cluster/calls/target-arguments.js";
 
 const USAGE = "Here, `mockube why TYPE/NAME` explains what an object waits for. For the lab, use the buttons on the page.\n";
 
@@ -26,7 +26,7 @@ export const mockubeIn =
       return 1;
     }
     const namespace = given ?? (await process.until(namespaceOf(process)));
-    for (const object of targets(words)) {
+    for (const object of parseTargetArguments(words)) {
       const { text } = await process.until(whyOf(process)(object, { namespace }));
       await stdout.write(`${text.trimEnd()}\n`);
     }

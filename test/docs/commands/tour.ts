@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { connect, requireSuccess } from "../../../cli/target.js";
+import { connect, requireSuccess } from "../../../client/remote/cluster-api.js";
 import { buildOnce, mockube, type Started } from "../../cli/mockube.js";
 import { projectFiles, ROOT, read } from "../../repository/files.js";
 import { freePort } from "../../support/ports.js";

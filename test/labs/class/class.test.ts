@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { connect } from "../../../cli/target.js";
+import { connect } from "../../../client/remote/cluster-api.js";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
 import { forget } from "../../../labs/engine/forget.js";
 import { writeHandouts } from "../../../labs/class/handouts.js";
@@ -91,6 +91,18 @@ describe("a class", () => {
       language: "en",
       terminal: false,
     });
+  });
+});
+
+describe("a class folder that stores the path of a lesson as labs/NAME", () => {
+  it.each([undefined, "first-pod"])("continues with the built-in lab, given --lab %s", async (wanted) => {
+    const state = mkdtempSync(path.join(folder, "old-"));
+    const roster = path.join(state, "class.json");
+    writeFileSync(roster, JSON.stringify({ token: "board", port: 0, lab: "/gone/mockube/labs/first-pod", names: ["ana"], ports: [] }));
+    const resumed = await openClass({ folder: state, address: { listen: "127.0.0.1", host: "127.0.0.1" }, lab: wanted, language: "en", pace: "instant" });
+    await resumed.stop();
+    expect(resumed.lab.name).toBe("first-pod");
+    expect(JSON.parse(readFileSync(roster, "utf8")).lab).toBe("first-pod");
   });
 });
 

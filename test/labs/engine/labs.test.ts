@@ -2,21 +2,17 @@ import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { stripVTControlCharacters } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { failuresOf, holds } from "../../../labs/engine/check.js";
-import { connect } from "../../../cli/target.js";
+import { connect } from "../../../client/remote/cluster-api.js";
 import { run } from "../../../labs/engine/commands.js";
 import { findAgain, findLab, readLab } from "../../../labs/engine/format.js";
 import { get, type Wish, wishOf } from "../../../labs/engine/get.js";
-import { readable } from "../../../cli/lab/text.js";
 import { firstStep } from "../../../labs/engine/progress.js";
 import { shellFor } from "../../../labs/engine/shell.js";
 import { type LabSession, whyOf } from "../../../labs/engine/steps.js";
 import { playAll, playLab } from "../../../labs/engine/play.js";
 import { wordsOf } from "../../../labs/engine/words.js";
-import { wrap } from "../../../cli/lab/wrap.js";
-import { written } from "../../../cli/print.js";
 import { startCluster } from "../../../cluster/index.js";
 import { ROOT } from "../../repository/files.js";
 import { buildOnce, mockube } from "../../cli/mockube.js";
@@ -110,23 +106,6 @@ describe("the shell of a lab", () => {
     const { words, env } = await shellFor(name, { PATH: process.env.PATH, HOME: home, KUBECONFIG: "/it's/mine" }, "/my bin", path.join(home, "shell"));
     const { stdout } = spawnSync(words[0], [...words.slice(1), "-i"], { env, encoding: "utf8", input: 'echo "$KUBECONFIG" "$PATH"\n' });
     expect(stdout).toMatch(/^\/it's\/mine \/my bin:/m);
-  });
-});
-
-describe("lines in a terminal", () => {
-  it.each([
-    ["one two three", 7, ["one two", "three"]],
-    ["- run `kubectl get pods` now, then look", 20, ["- run", "  `kubectl get pods`", "  now, then look"]],
-    ["파드가 준비될 때까지", 14, ["파드가 준비될", "때까지"]],
-    ["https://example.com/a/long/path", 10, ["https://example.com/a/long/path"]],
-    ["", 10, [""]],
-  ])("%j in %d columns", (line, width, lines) => expect(wrap(line, width)).toEqual(lines));
-  it.each([
-    ["Type `ls`:\n```sh\nls\n```", ["Type ls:", "    ls"]],
-    ["```sh\ncat <<END\na\nEND\n```\n```sh\nls\n```", ["cat <<END", "a", "END", "    ls"]],
-    ["```yaml\nspec:\n  a: 1\n```", ["spec:", "  a: 1"]],
-  ])("%j can be copied from there", (markdown, lines) => {
-    expect(readable(markdown).map((line) => stripVTControlCharacters(written(line)))).toEqual(lines);
   });
 });
 

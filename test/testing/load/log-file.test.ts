@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { explain } from "../../../client/user-error.js";
+import { describeError } from "../../../client/user-error.js";
 import { recordedSource } from "../../../testing/load/source.js";
 
 let folder = "";
@@ -56,9 +56,9 @@ describe("the file of an audit log", () => {
     ["UTF-16 without a byte order mark", Buffer.from(LOG, "utf16le"), ": this file contains NUL bytes"],
     ["other JSON lines", '{"level":"info"}\n', ": this file contains no audit events"],
     ["a line without end", gzipSync(Buffer.alloc(33 << 20, "x"), { level: 1 }), ", line 1: this line has more than 32 million characters"],
-  ])("is refused with %s", async (_, content, message) => expect(await read(content).catch(explain)).toContain(file + message));
+  ])("is refused with %s", async (_, content, message) => expect(await read(content).catch(describeError)).toContain(file + message));
 
-  it("is refused by name if it is a folder", async () => expect(await read(undefined).catch(explain)).toBe(`${folder} is a folder`));
+  it("is refused by name if it is a folder", async () => expect(await read(undefined).catch(describeError)).toBe(`${folder} is a folder`));
 
   it("may have a very long event that is not a write", async () => {
     expect((await read(`${event("list", "x".repeat(33_000_000))}\n${event("create")}\n`)).texts).toEqual(["ä"]);

@@ -2,13 +2,14 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type ClusterApi, connect } from "../../../cli/target.js";
-import { mustAgree } from "../../../cli/load/confirm.js";
+import { type ClusterApi, connect } from "../../../client/remote/cluster-api.js";
+import { confirmTarget } from "../../../cli/load/confirm.js";
 import { describeLoad } from "../../../testing/load/description.js";
 import { removeOwned } from "../../../testing/load/owned.js";
 import { play } from "../../../testing/load/player.js";
 import { watchPods } from "../../../testing/load/pod-watch.js";
-import { formatSummary, LoadReport, type LoadSummary } from "../../../testing/load/report.js";
+import { LoadReport, type LoadSummary } from "../../../testing/load/report.js";
+import { formatSummary } from "../../../cli/load/summary.js";
 import { describedSource, type LoadSource, type LoadTarget, recordedSource } from "../../../testing/load/source.js";
 import { type AuditEvent, type Cluster, startCluster } from "../../../cluster/index.js";
 import { type RestTransport, createTransport } from "../../../client/remote/transport.js";
@@ -172,7 +173,7 @@ describe("mockube load on a cluster", () => {
 describe("a cluster that is not mockube's", () => {
   const answering = (code: number) => ({ access: { url: "https://prod:6443" }, ask: async () => ({ code, body: {} }) }) as unknown as ClusterApi;
   it("is only written to with --yes, where there is no terminal to ask on", async () => {
-    await expect(mustAgree(answering(404), false, false)).rejects.toThrow("https://prod:6443 is not a cluster of mockube's: add --yes to write to it");
-    await expect(Promise.all([mustAgree(answering(404), true, false), mustAgree(answering(200), false, false)])).resolves.toHaveLength(2);
+    await expect(confirmTarget(answering(404), false, false)).rejects.toThrow("https://prod:6443 is not a cluster of mockube's: add --yes to write to it");
+    await expect(Promise.all([confirmTarget(answering(404), true, false), confirmTarget(answering(200), false, false)])).resolves.toHaveLength(2);
   });
 });

@@ -1,0 +1,30 @@
+import { labAfter } from "../../labs/engine/course.js";
+import { resultOf } from "../../labs/engine/exam.js";
+import { inLanguage, type Lab } from "../../labs/engine/format.js";
+import type { Progress } from "../../labs/engine/progress.js";
+import { type LabOptions, openLab } from "../../labs/engine/start.js";
+import { runInTerminal } from "../exec.js";
+import { print } from "../print.js";
+import { readable, resultText, stepText } from "./text.js";
+
+export type StartFlags = Omit<LabOptions, "executable">;
+
+/** The current step, the closing text after the last step, or the result of an exam. */
+async function progressText(lab: Lab, progress: Progress): Promise<readonly string[]> {
+  if (progress.score) return resultText(lab, progress, resultOf(lab, progress));
+  return stepText(lab, progress, lab.steps[progress.step] ? undefined : await labAfter(lab));
+}
+
+/** Runs a lab until the learner's shell, or `command` if it is not empty, exits. */
+export async function startLab(name: string, command: readonly string[], flags: StartFlags): Promise<void> {
+  const running = await openLab(name, { ...flags, executable: process.argv[1] ?? "" });
+  try {
+    const { lab, progress } = running;
+    if (running.isNew) print("", ...readable(inLanguage(lab, flags.language).intro));
+    print(...(await progressText(lab, progress)), "", `mockube ui: ${running.pageUrl}`);
+    const { words, env } = command.length > 0 ? { words: command, env: running.env } : running.shell;
+    process.exitCode = await runInTerminal(words, env, progress.desk);
+  } finally {
+    await running.stop();
+  }
+}

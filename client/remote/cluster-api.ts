@@ -1,0 +1,99 @@
+/** A small JSON client for a running cluster, whose errors are worded for users. Commands and labs use it. */
+import { LinesError } from "../../api/kinds/text.js";
+import type { ServerAccess } from "../kubeconfig/server-access.js";
+import { prefixError, UserError } from "../user-error.js";
+import type { RestTransport } from "./transport.js";
+
+interface ApiResponse {
+  readonly code: number;
+  // biome-ignore lint/suspicious/noExplicitAny: response bodies are untyped JSON
+  readonly body: any;
+}
+
+export interface ClusterApi {
+  /** The default namespace, from the kubeconfig. */
+  readonly namespace: string;
+  readonly access: ServerAccess;
+  /**
+   * Sends a request, and returns the response whatever its status. Throws a UserError if the server is unreachable.
+   * `type` and `accept` are the media types of the request and the response, JSON by default.
+   */
+  ask(method: string, path: string, body?: unknown, type?: string, accept?: string): Promise<ApiResponse>;
+  /** Streams the lines of a response. Throws like `requireSuccess`. */
+  lines(path: string): AsyncIterable<string>;
+}
+
+/** `isInProcess`: the cluster runs in this process, so no proxy is used. `context`: by default the current one. */
+export async function connect(files: string | readonly string[], isInProcess = false, context?: string): Promise<ClusterApi> {
+  const { readKubeconfig } = await import("../kubeconfig/server-access.js");
+  const file = [files].flat().join(", ");
+  const access = await readKubeconfig(files, context).catch((error: Error) => {
+    throw prefixError(`${file} cannot be read as a kubeconfig`, error);
+  });
+  const { createTransport } = await import("./transport.js");
+  const server = createTransport(isInProcess ? { ...access, proxy: false } : access);
+  const send = (...args: Parameters<RestTransport["request"]>): ReturnType<RestTransport["request"]> =>
+    server.request(...args).catch((error: NodeJS.ErrnoException) => {
+      if (error instanceof LinesError) throw new UserError(error.lines);
+      throw new UserError(`nobody answers at ${access.url} (${error.code ?? error.message}), where ${file} says that the cluster is`);
+    });
+  return {
+    namespace: access.namespace ?? "default",
+    access,
+    ask: (method, route, body, type = "application/json", accept = "application/json") => ask(send, access, { method, route, body, type, accept }),
+    lines: (route) => lines(send, route),
+  };
+}
+
+type Send = RestTransport["request"];
+
+async function* lines(send: Send, route: string): AsyncGenerator<string> {
+  const { createInterface } = await import("node:readline");
+  const response = await send("GET", route);
+  const text = createInterface({ input: response });
+  if (response.statusCode === 200) {
+    try {
+      return yield* text;
+    } catch (error) {
+      // the cluster has stopped
+      if ((error as NodeJS.ErrnoException).code !== "ECONNRESET") throw error;
+      return;
+    }
+  }
+  let status = "";
+  for await (const line of text) status += line;
+  await requireSuccess(Promise.resolve({ code: response.statusCode ?? 500, body: JSON.parse(status) }));
+}
+
+interface ApiRequest {
+  readonly method: string;
+  readonly route: string;
+  readonly body: unknown;
+  readonly type: string;
+  readonly accept: string;
+}
+
+async function ask(send: Send, { url }: ServerAccess, { method, route, body, type, accept }: ApiRequest): Promise<ApiResponse> {
+  const headers = { accept, ...(body === undefined ? {} : { "content-type": type }) };
+  const response = await send(method, route, { headers, body: body === undefined ? undefined : JSON.stringify(body) });
+  const chunks: Buffer[] = [];
+  for await (const chunk of response) chunks.push(chunk);
+  const text = Buffer.concat(chunks).toString();
+  try {
+    return { code: response.statusCode ?? 0, body: JSON.parse(text) };
+  } catch {
+    // another API server has no such path
+    const what = response.statusCode === 404 && route.startsWith("/mockube/") ? "is not a cluster of mockube's" : "is no API server";
+    throw new UserError(`${url} ${what}: it says ${JSON.stringify(text.trim().slice(0, 80))}`);
+  }
+}
+
+/** Returns the response body, or throws a UserError with the server's message if the request failed. */
+export async function requireSuccess(response: Promise<ApiResponse>): Promise<ApiResponse["body"]> {
+  const { code, body } = await response;
+  // the current context belongs to a user without this permission
+  if (code === 403 && body?.message?.includes('path "/mockube/'))
+    throw new UserError(`${body.message}: choose the context of an administrator with \`kubectl config use-context\``);
+  if (code >= 300) throw new UserError(body?.message ?? `the server answers ${code}`);
+  return body;
+}
