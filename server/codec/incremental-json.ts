@@ -2,7 +2,7 @@
  * Reads JSON texts that are much alike, such as the pods of one Deployment. A part that has the same bytes as in the text before is not read again: both values
  * share it. For pods, this takes half of the time of JSON.parse, and less than a third of the memory. The values must not be modified.
  */
-import { type ObjectFactory, compileObjectFactory, objectFromKeys } from "./object-factory.js";
+import { define } from "../../api/machinery/exact.js";
 
 /** A value of the last text. It is overwritten by the value at the same place of the next one. */
 class ParsedValueNode {
@@ -17,13 +17,8 @@ class ParsedValueNode {
   /** The members of an object, or the items of a list, and their values. One byte separates each from the next. */
   readonly parts: ParsedValueNode[] = [];
   readonly values: unknown[] = [];
-  /** How many objects in a row had these keys. */
-  repeats = 0;
-  make: ObjectFactory | undefined;
 }
 
-/** From this many objects with the same keys on, it is worth making a function for them. */
-const FACTORY_THRESHOLD = 16;
 /** The number of strings that are remembered. */
 const STRING_CACHE_SIZE = 251;
 
@@ -69,7 +64,6 @@ export class IncrementalJsonParser {
     const first = this.#bytes[start];
     if (first !== part.first) {
       part.first = first;
-      part.repeats = 0;
       shorten(part, 0);
     }
     if (first === OPEN_OBJECT) part.value = this.#object(part, from + 1);
@@ -93,25 +87,20 @@ export class IncrementalJsonParser {
   #object(object: ParsedValueNode, start: number): object {
     const { keys, keyLengths, parts, values } = object;
     const known = parts.length;
-    let isAlike = true;
     let count = 0;
     this.#at++;
     for (let from = start; this.#bytes[this.#at] !== CLOSE_OBJECT; count++) {
       if (count > 0) this.#expect(COMMA);
       const keyLength = count < known ? keyLengths[count] : 0;
       if (count < known && this.#repeats(from, keyLength - 1)) this.#at += keyLength;
-      else {
-        isAlike = false;
-        this.#key(object, count);
-      }
+      else this.#key(object, count);
       from = this.#member(object, count, from + keyLength);
     }
     this.#at++;
     if (count < known) shorten(object, count);
-    object.repeats = isAlike && count === known ? object.repeats + 1 : 0;
-    if (object.repeats === 0) object.make = undefined;
-    else if (object.repeats === FACTORY_THRESHOLD) object.make = compileObjectFactory(keys);
-    return object.make ? object.make(values) : objectFromKeys(keys, values);
+    const result: Record<string, unknown> = {};
+    for (let i = 0; i < count; i++) define(result, keys[i], values[i]);
+    return result;
   }
 
   #key({ keys, keyLengths }: ParsedValueNode, index: number): void {
