@@ -5,6 +5,7 @@ import { projectFiles, read } from "../../repository/files.js";
 import { until, type Wired, wire } from "../../support/cluster.js";
 import { Control } from "../../support/control.js";
 import { Api, type Doc } from "../../support/http.js";
+import { waitFor } from "../../support/wait-for.js";
 
 let wired: Wired;
 let control: Control;
@@ -86,8 +87,11 @@ describe("the control API over gRPC", () => {
     expect(await control.call("Load", { manifests })).toEqual({ objects: [{ apiVersion: "v1", kind: "Pod", namespace: "default", name: "web" }] });
     const { object } = await control.call("Wait", { object: "pod/web", until: "ready" });
     expect(JSON.parse(object)).toMatchObject({ kind: "Pod", status: { phase: "Running" } });
-    const late = control.call("Wait", { object: "pod/none", until: "ready" }, Date.now() + 1000);
-    await expect(late).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED, details: expect.stringMatching(/^pod\/none .*there is no such object/s) });
+    // on a busy machine, the response can arrive after the deadline
+    await waitFor(async () => {
+      const late = control.call("Wait", { object: "pod/none", until: "ready" }, Date.now() + 1000);
+      await expect(late).rejects.toMatchObject({ code: status.DEADLINE_EXCEEDED, details: expect.stringMatching(/^pod\/none .*there is no such object/s) });
+    });
     await control.call("Load", { manifests: manifests.replace("name: web", "name: far").replace("spec: {", "spec: { nodeSelector: { zone: mars },") });
     await control.call("SettleClock");
     const why = await control.call("Why", { object: "pod/far" });

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
@@ -10,8 +11,8 @@ const THEIRS = ["/theirs", "10.96.0.1", "https://production"];
 
 describe("what a test starts finds the cluster of the test", () => {
   const before = shown() as (string | undefined)[];
-  let leadTo: typeof import("../../../testing/runners/kubeconfig-env.js").pushKubeconfig;
-  let leadAway: typeof import("../../../testing/runners/kubeconfig-env.js").hideUserKubeconfig;
+  let pushKubeconfig: typeof import("../../../testing/runners/kubeconfig-env.js").pushKubeconfig;
+  let hideUserKubeconfig: typeof import("../../../testing/runners/kubeconfig-env.js").hideUserKubeconfig;
   const set = (values: readonly (string | undefined)[]): void => {
     for (const [index, name] of NAMES.entries()) {
       if (values[index] === undefined) delete process.env[name];
@@ -20,7 +21,8 @@ describe("what a test starts finds the cluster of the test", () => {
   };
   /** It begins with the environment as it is now. */
   const load = async (): Promise<void> => {
-    ({ leadTo, leadAway } = await import(`../../../cluster/runners/leading.js?${performance.now()}`));
+    const fresh = `../../../testing/runners/kubeconfig-env.ts?${randomUUID()}`;
+    ({ pushKubeconfig, hideUserKubeconfig } = await import(fresh));
   };
   beforeEach(async () => {
     set(THEIRS);
@@ -29,9 +31,9 @@ describe("what a test starts finds the cluster of the test", () => {
   afterEach(() => set(before));
 
   it("and no other, however the environment leads there; afterwards all is as before", () => {
-    const leave = leadTo("/first");
+    const leave = pushKubeconfig("/first");
     expect(shown()).toEqual(["/first", undefined, undefined]);
-    const leaveInner = leadTo("/second");
+    const leaveInner = pushKubeconfig("/second");
     expect(shown()[0]).toBe("/second");
     leaveInner();
     expect(shown()[0]).toBe("/first");
@@ -40,7 +42,7 @@ describe("what a test starts finds the cluster of the test", () => {
     expect(shown()).toEqual(THEIRS);
   });
   it("none, while several run at the same time", () => {
-    const [leaveOne, leaveOther] = [leadTo("/one", 1), leadTo("/other", 2)];
+    const [leaveOne, leaveOther] = [pushKubeconfig("/one", 1), pushKubeconfig("/other", 2)];
     expect(readFileSync(String(process.env.KUBECONFIG), "utf8")).toContain("current-context: none-because-several-tests-run");
     leaveOne();
     expect(shown()[0]).toBe("/other");
@@ -48,9 +50,9 @@ describe("what a test starts finds the cluster of the test", () => {
     expect(shown()).toEqual(THEIRS);
   });
   it("none, while no test has one, until the tests of mockube have ended", () => {
-    const comeBack = leadAway();
+    const comeBack = hideUserKubeconfig();
     expect(shown()).toEqual([NO_CLUSTER, undefined, undefined]);
-    const leave = leadTo("/first");
+    const leave = pushKubeconfig("/first");
     expect(shown()[0]).toBe("/first");
     leave();
     expect(shown()).toEqual([NO_CLUSTER, undefined, undefined]);
@@ -58,9 +60,9 @@ describe("what a test starts finds the cluster of the test", () => {
     expect(shown()).toEqual(THEIRS);
   });
   it.each([undefined, "", NO_CLUSTER, "/first"])("the next one, where a test leaves %j behind", (left) => {
-    const comeBack = leadAway();
+    const comeBack = hideUserKubeconfig();
     for (const name of ["/first", "/second"]) {
-      const leave = leadTo(name);
+      const leave = pushKubeconfig(name);
       expect(shown()[0]).toBe(name);
       set([left]);
       leave();
@@ -77,16 +79,16 @@ describe("what a test starts finds the cluster of the test", () => {
     set([file]);
     vi.stubEnv("MOCKUBE_URL", url);
     await load();
-    leadAway();
-    leadTo("/first")();
+    hideUserKubeconfig();
+    pushKubeconfig("/first")();
     expect(shown()[0]).toBe(file);
     vi.unstubAllEnvs();
     rmSync(folder, { recursive: true });
   });
   it("the one that the test's author names", () => {
-    const leave = leadTo("/first");
+    const leave = pushKubeconfig("/first");
     process.env.KUBECONFIG = "/mine";
-    leadTo("/second")();
+    pushKubeconfig("/second")();
     leave();
     expect(shown()[0]).toBe("/mine");
   });

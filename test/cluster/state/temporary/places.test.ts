@@ -18,7 +18,8 @@ afterAll(() => {
 describe("the folders of forks", () => {
   it("are made when something is put into them, and go with the fork; nothing is left when the last cluster ends", async () => {
     // a module of its own: clusters of other tests have folders in the one that all share
-    const own: typeof import("../../../../cluster/state/temporary/index.js") = await import(`../../../cluster/temporary/index.js?${Date.now()}`);
+    const fresh = "../../../../cluster/state/temporary/index.ts?fresh";
+    const own: typeof import("../../../../cluster/state/temporary/index.js") = await import(fresh);
     const { removeFolder, temporaryFolder, reserveTempPath } = own;
     const origin = temporaryFolder();
     const [used, unused] = [reserveTempPath(), reserveTempPath()];
