@@ -1,0 +1,42 @@
+import { describe, expect, it } from "vitest";
+import { forwardOptions } from "../../../dns/plugins/forward/options.js";
+import { directiveOf, faultOf } from "../corefile/support.js";
+
+const forward = (options: string): string => `forward . 127.0.0.1 {\n${options}\n}`;
+
+describe("options of plugins", () => {
+  it("forward reads its connection and health check options", () => {
+    const options =
+      "max_connect_attempts 3\nexpire 5s\nmax_age 1m\nmax_idle_conns 2\nfailfast_all_unhealthy_upstreams\nhealth_check 2s no_rec domain example.org";
+    expect(forwardOptions(directiveOf(`. {\n${forward(options)}\n}`), "/")).toMatchObject({
+      maxAttempts: 3,
+      expire: 5000,
+      maxAge: 60_000,
+      maxIdle: 2,
+      failfast: true,
+      health: { interval: 2000, recursion: false, name: "example.org" },
+    });
+  });
+
+  it.each([
+    [forward("max_fails 4294967296"), "value out of range"],
+    [forward("max_idle_conns -1"), "max_idle_conns can't be negative: -1"],
+    [forward("health_check -1s"), "health_check can't be negative: -1000000000"],
+    [forward("health_check 1s domain"), "Wrong argument count"],
+    [forward("expire 1m\nmax_age 1s"), "max_age must not be less than expire"],
+    ["forward . dns://", 'invalid address: "dns://"'],
+    ["cache {\nsuccess 100 30 -1\n}", "cache min TTL can not be negative: -1"],
+    ["cache {\nprefetch -1\n}", "prefetch amount should be positive: -1"],
+    ["cache {\nserve_stale -1m\n}", "invalid negative duration for serve_stale"],
+    ["cache {\nserve_stale 1m verify 1s\n}", "serve_stale is supported with a duration and a mode"],
+    ["cache {\nservfail -1s\n}", "invalid negative ttl for servfail"],
+    ["bind 127.0.0.1 {\nonly lo\n}", 'invalid option "only"'],
+    ["bind 127.0.0.1 {\nexcept\n}", "at least one address or interface must be given"],
+    ["loadbalance {\nprefer 10.0.0.0/8\n}", "prefer is not supported"],
+    ["prometheus {\nverbose\n}", "unknown option: verbose"],
+    ["ready {\nverbose\n}", "unknown property 'verbose'"],
+    ["rewrite ttl fuzzy example.org 5", "ttl rule supports only exact, prefix, suffix, substring, and regex name matching"],
+  ])("%j is refused", async (lines, message) => {
+    expect(await faultOf(lines)).toContain(message);
+  });
+});

@@ -1,0 +1,60 @@
+import { describe, expect, it } from "vitest";
+import { passData } from "../../dns/wire/layouts.js";
+import { isOption } from "../../dns/wire/options.js";
+import { DnsReader, HEADER_SIZE, MalformedMessage } from "../../dns/wire/reader.js";
+import { OPAQUE, type RecordData, TYPE } from "../../dns/wire/records.js";
+import { recordText } from "../../dns/wire/text.js";
+import { typeNumber } from "../../dns/wire/types.js";
+
+const bytes = (hex: string): Buffer => Buffer.from(hex.replaceAll(" ", ""), "hex");
+
+describe("the data of a record", () => {
+  function isValid(type: string, hex: string): boolean {
+    const data = bytes(hex);
+    // the padding stands for the next record, which a field must not reach into
+    const reader = new DnsReader(Buffer.concat([Buffer.alloc(HEADER_SIZE), data, Buffer.alloc(64)]));
+    try {
+      passData(reader, typeNumber(type)!, HEADER_SIZE + data.length);
+      return true;
+    } catch (error) {
+      if (error instanceof MalformedMessage) return false;
+      throw error;
+    }
+  }
+
+  it.each([
+    ["HINFO", "01 61 02 6262", true],
+    ["HINFO", "01 61", true],
+    ["HINFO", "01 61 03 6262", false],
+    ["HINFO", "01 61 01 62 01 63", false],
+    ["TXT", "01 61 00 02 6262", true],
+    ["TXT", "01 61 05 62", false],
+    ["NSEC", "00 00 01 40 01 01 40", true],
+    ["NSEC", "00 01 01 40 00 01 40", false],
+    ["NSEC", "00 00 00", false],
+    ["NSEC3", "01 00 0000 02 abcd 01 ef 00 01 40", true],
+    ["NSEC3", "01 00 0000 09 abcd", false],
+    ["TYPE65280", "c0ffee", true],
+  ])("%s %s is valid: %s", (type, hex, expected) => {
+    expect(isValid(type, hex)).toBe(expected);
+  });
+
+  it.each<[RecordData, string]>([
+    [{ type: TYPE.MX, preference: 10, target: "mail.example.org" }, "MX 10 mail.example.org."],
+    [{ type: TYPE.SRV, priority: 0, weight: 100, port: 80, target: "web-0.example.org" }, "SRV 0 100 80 web-0.example.org."],
+    [{ type: OPAQUE, of: 65280, bytes: bytes("c0ffee") }, "TYPE65280 \\# 3 c0ffee"],
+    [{ type: OPAQUE, of: 65280, bytes: bytes("") }, "TYPE65280 \\# 0"],
+  ])("is printed as in a zone file: %#", (data, text) => {
+    expect(recordText({ name: "example.org", ttl: 5, data })).toBe(`example.org. 5 IN ${text}`);
+  });
+});
+
+it.each([
+  ["update lease", 2, "00000e10", "000e10"],
+  ["client subnet", 8, "0001 18 00 c00002", "0001 18"],
+  ["expire", 9, "", "0001"],
+  ["report channel", 18, "01 61 03 6f7267 00", "01 61 c00c"],
+  ["zone version", 19, "02 00 00000001", "02"],
+])("the EDNS option %s is checked", (_, code, valid, invalid) => {
+  expect([isOption(code, bytes(valid)), isOption(code, bytes(invalid))]).toEqual([true, false]);
+});

@@ -1,0 +1,46 @@
+import { once } from "node:events";
+import { connect } from "node:net";
+import { buffer } from "node:stream/consumers";
+import { setImmediate } from "node:timers/promises";
+import { expect, it } from "vitest";
+import { parseCorefile } from "../../dns/corefile/parse.js";
+import type { PluginSetup } from "../../dns/plugin.js";
+import { listen } from "../../dns/responder.js";
+import { CorefileServer } from "../../dns/server.js";
+import { framed } from "../../dns/wire/frames.js";
+import { contextOf } from "./corefile/support.js";
+
+it("a Corefile whose plugin cannot start leaves the previous plugins running", async () => {
+  const running = new Set<string>();
+  const setup: PluginSetup = ({ args: [name] }) => ({
+    name,
+    exclusive: true,
+    serve: (request, next) => next(request),
+    async start() {
+      if (name === "taken") throw new Error("address already in use");
+      running.add(name);
+    },
+    stop: async () => void running.delete(name),
+  });
+  const server = new CorefileServer(contextOf(), false, { ready: async () => setup, health: async () => setup });
+  await server.use(parseCorefile(". {\nready old\n}"));
+  const { blocks } = server;
+  await expect(server.use(parseCorefile(". {\nready new\nhealth taken\n}"))).rejects.toThrow("address already in use");
+  expect([...running]).toEqual(["old"]);
+  expect(server.blocks).toBe(blocks);
+});
+
+it("a TCP client that has finished sending still gets a delayed answer", async () => {
+  const server = await listen("127.0.0.1", 0, async (message) => {
+    for (let turn = 0; turn < 10; turn++) await setImmediate();
+    return Buffer.from(`answer to ${message}`);
+  });
+  try {
+    const socket = connect(server.port, "127.0.0.1");
+    await once(socket, "connect");
+    socket.end(framed(Buffer.from("query")));
+    expect(await buffer(socket)).toEqual(framed(Buffer.from("answer to query")));
+  } finally {
+    await server.stop();
+  }
+});
