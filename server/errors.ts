@@ -73,7 +73,8 @@ const statusDetails = (r: GroupResource, name: string): StatusDetails => {
   return d;
 };
 
-export const notFound = (r: GroupResource, name: string): ApiError => statusError(404, "NotFound", `${qualifiedResource(r)} ${quote(name)} not found`, statusDetails(r, name));
+export const notFound = (r: GroupResource, name: string): ApiError =>
+  statusError(404, "NotFound", `${qualifiedResource(r)} ${quote(name)} not found`, statusDetails(r, name));
 /** An unknown resource in a known group: the details are empty. */
 export const unknownResource = (): ApiError => statusError(404, "NotFound", "the server could not find the requested resource", {});
 export const alreadyExists = (r: GroupResource, name: string): ApiError =>
@@ -86,7 +87,11 @@ export const forbidden = (r: GroupResource, name: string, why: string): ApiError
   statusError(
     403,
     "Forbidden",
-    r.resource === "" ? `forbidden: ${why}` : name ? `${qualifiedResource(r)} ${quote(name)} is forbidden: ${why}` : `${qualifiedResource(r)} is forbidden: ${why}`,
+    r.resource === ""
+      ? `forbidden: ${why}`
+      : name
+        ? `${qualifiedResource(r)} ${quote(name)} is forbidden: ${why}`
+        : `${qualifiedResource(r)} is forbidden: ${why}`,
     statusDetails(r, name),
   );
 export const badRequest = (message: string): ApiError => statusError(400, "BadRequest", message);
@@ -155,6 +160,3 @@ export const isConflict = (e: unknown): boolean => hasReason(e, "Conflict");
 export const isInvalid = (e: unknown): boolean => hasReason(e, "Invalid");
 export const isBadRequest = (e: unknown): boolean => hasReason(e, "BadRequest");
 export const isForbidden = (e: unknown): boolean => hasReason(e, "Forbidden");
-/** Whether a create was forbidden because its namespace is being deleted (cause NamespaceTerminating). */
-export const isNamespaceTerminating = (e: unknown): boolean =>
-  hasReason(e, "Forbidden") && ((e as ApiError).status.details?.causes ?? []).some((c) => c.reason === "NamespaceTerminating");

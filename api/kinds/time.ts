@@ -124,13 +124,6 @@ export function canonicalMicroTime(text: string): string | null {
 /** Milliseconds since the epoch → metav1.Time. */
 export const formatTime = (millis: number): string => `${seconds(millis)}Z`;
 
-/** Milliseconds since the epoch, fractions included → metav1.MicroTime. */
-export function formatMicroTime(millis: number): string {
-  const whole = Math.floor(millis / 1000) * 1000;
-  const micros = Math.floor((millis - whole) * 1000);
-  return `${seconds(whole)}.${String(micros).padStart(6, "0")}Z`;
-}
-
 /** metav1.Time or MicroTime → milliseconds since the epoch (NaN for an invalid time). */
 export const parseTime = (text: string): number => Date.parse(text);
 

@@ -118,7 +118,6 @@ function parse(text: string): Quantity {
 }
 
 const ONE: Quantity = { unscaled: 1n, scale: 0, format: "DecimalSI" };
-const ZERO: Quantity = { unscaled: 0n, scale: 0, format: "DecimalSI", text: "0" };
 
 const of = (q: QuantityLike): Quantity => (typeof q === "object" ? q : parseQuantity(String(q)));
 
@@ -200,13 +199,6 @@ export function negateQuantity(q: QuantityLike): Quantity {
 
 /** a - b, in a's format (b's when a is zero). */
 export const subQuantity = (a: QuantityLike, b: QuantityLike): Quantity => addQuantity(a, negateQuantity(b));
-
-/** The sum; zero for none. */
-export const sumQuantities = (list: Iterable<QuantityLike>): Quantity => {
-  let total: Quantity = ZERO;
-  for (const q of list) total = addQuantity(total, q);
-  return total;
-};
 
 /** The value in units of 10^scale; smaller parts are rounded up, away from zero. */
 export function inUnits(q: QuantityLike, scale: number): bigint {

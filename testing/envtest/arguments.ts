@@ -75,4 +75,3 @@ function readShort(letters: string, rest: string[], take: (name: string, value: 
 export const getFlagValue = (given: EnvtestFlags, name: string): string | undefined => given.get(name)?.at(-1);
 /** All values, each a list with commas. */
 export const listOf = (given: EnvtestFlags, name: string): readonly string[] | undefined => given.get(name)?.flatMap((text) => text.split(",").filter(Boolean));
-export const isOn = (given: EnvtestFlags, name: string): boolean => /^(1|t)/i.test(getFlagValue(given, name) ?? FLAGS[name]);

@@ -9,7 +9,6 @@ import {
   quantityMilliValue,
   quantityValue,
   subQuantity,
-  sumQuantities,
 } from "../../../api/machinery/quantity.js";
 
 const WRONG = "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
@@ -69,8 +68,6 @@ describe("quantities: arithmetic", () => {
     expect(formatQuantity(addQuantity("512Mi", "512Mi"))).toBe("1Gi");
     expect(formatQuantity(addQuantity("0", "1Gi"))).toBe("1Gi");
     expect(formatQuantity(subQuantity("1", "250m"))).toBe("750m");
-    expect(formatQuantity(sumQuantities(["100m", "1", "1900m"]))).toBe("3");
-    expect(formatQuantity(sumQuantities([]))).toBe("0");
   });
   it("rounds up to whole units", () => {
     expect(quantityValue("1500m")).toBe(2);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { canonicalMicroTime, canonicalTime, formatDuration, formatMicroTime, formatTime, parseDuration } from "../../../api/kinds/time.js";
+import { canonicalMicroTime, canonicalTime, formatDuration, formatTime, parseDuration } from "../../../api/kinds/time.js";
 
 describe("times", () => {
   it.each([
@@ -23,7 +23,6 @@ describe("times", () => {
 
   it("formats milliseconds", () => {
     expect(formatTime(1_700_000_000_999)).toBe("2023-11-14T22:13:20Z");
-    expect(formatMicroTime(1_700_000_000_999)).toBe("2023-11-14T22:13:20.999000Z");
   });
 
   it("reads and writes durations as Go does", () => {

@@ -10,10 +10,9 @@ import { dropTypeDependentFields } from "./strategy.js";
 import { validateService, validateServiceStatusUpdate, validateServiceUpdate } from "./validate.js";
 import { serviceWarnings } from "./warnings.js";
 
-export { validateClusterIPFields } from "./cluster-ips.js";
 export { type IPFamily, initIPFamilies } from "./families.js";
 export { normalizeClusterIPs, patchAllocatedValues } from "./strategy.js";
-export { isHeadless, needsClusterIP, needsHealthCheckNodePort, needsNodePort } from "./types.js";
+export { needsHealthCheckNodePort, needsNodePort } from "./types.js";
 
 export const service: Kind = {
   ...builtInKind("v1", "Service"),
