@@ -138,8 +138,11 @@ export function bundleDeclarations(entry) {
   };
 
   const exported = [];
-  const { handed, own } = read(entry);
-  for (const as of [...handed.keys(), ...own.keys()]) {
+  const exportsOf = (file) => {
+    const { handed, own, all } = read(file);
+    return [...handed.keys(), ...own.keys(), ...all.flatMap(exportsOf)];
+  };
+  for (const as of exportsOf(entry)) {
     const name = include({ file: entry, name: as }, "the library");
     exported.push(name === as ? as : `${name} as ${as}`);
   }
