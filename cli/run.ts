@@ -1,11 +1,11 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 import { UserError } from "../client/user-error.js";
-import type { RunOptions } from "../testing/run/environment.js";
+import type { WorkloadRunOptions } from "../testing/run/environment.js";
 import { number } from "./flags.js";
 import { warn } from "./print.js";
 
-type RunFlags = TargetFlags & RunOptions;
+type RunFlags = TargetFlags & WorkloadRunOptions;
 
 /** `9443=19443`, or `6060` for the same number on both sides. */
 function ports(text: string, before: ReadonlyMap<number, number> = new Map()): ReadonlyMap<number, number> {

@@ -16,7 +16,7 @@ export function prefixError(context: string, error: Error): UserError {
   return new UserError([`${context}: ${first}`, ...more]);
 }
 
-interface SystemError {
+interface NodeErrorFields {
   readonly code?: string;
   readonly syscall?: string;
   readonly port?: number;
@@ -28,7 +28,7 @@ interface SystemError {
 /** The message to show for any error. Node's system errors are reworded, with advice where there is some. */
 export function describeError(error: unknown): string {
   if (error instanceof UserError) return error.message;
-  const { code, port, address, path, hostname } = error as SystemError;
+  const { code, port, address, path, hostname } = error as NodeErrorFields;
   if (code === "EADDRINUSE")
     return `port ${port} on ${address} is in use; choose others with --port for the API, --dns-port for DNS and --page-port for the page (0 takes any free one)`;
   if (code === "EACCES" && port !== undefined) return `not allowed to listen on port ${port}; choose one above 1023`;

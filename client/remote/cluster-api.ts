@@ -65,7 +65,7 @@ async function* lines(send: Send, route: string): AsyncGenerator<string> {
   await requireSuccess(Promise.resolve({ code: response.statusCode ?? 500, body: JSON.parse(status) }));
 }
 
-interface ApiRequest {
+interface JsonRequest {
   readonly method: string;
   readonly route: string;
   readonly body: unknown;
@@ -73,7 +73,7 @@ interface ApiRequest {
   readonly accept: string;
 }
 
-async function ask(send: Send, { url }: ServerAccess, { method, route, body, type, accept }: ApiRequest): Promise<ApiResponse> {
+async function ask(send: Send, { url }: ServerAccess, { method, route, body, type, accept }: JsonRequest): Promise<ApiResponse> {
   const headers = { accept, ...(body === undefined ? {} : { "content-type": type }) };
   const response = await send(method, route, { headers, body: body === undefined ? undefined : JSON.stringify(body) });
   const chunks: Buffer[] = [];

@@ -1,13 +1,13 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { quote } from "../../testing/process/shell-quote.js";
-import type { ShellCommand } from "../../ui/server/terminal.js";
+import type { ShellInvocation } from "../../ui/server/terminal.js";
 
 /**
  * The learner's own shell, in which the lab's cluster and commands are found. Many users set KUBECONFIG in the file that their shell reads at its start; this
  * overrides it, so that they do not work on that cluster. `bin` comes first in the PATH; `folder` is for the files that this needs.
  */
-export async function shellFor(shell: string, env: NodeJS.ProcessEnv, bin: string, folder: string): Promise<ShellCommand> {
+export async function shellFor(shell: string, env: NodeJS.ProcessEnv, bin: string, folder: string): Promise<ShellInvocation> {
   const exported = `export KUBECONFIG=${quote(env.KUBECONFIG ?? "")} PATH=${quote(bin)}:"$PATH"\n`;
   const write = async (file: string, text: string): Promise<string> => {
     await mkdir(path.dirname(file), { recursive: true });

@@ -10,7 +10,7 @@ import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
 import { quote } from "../../testing/process/shell-quote.js";
 import { type ClusterPage, openPage } from "../../ui/server/index.js";
-import { type ShellCommand, terminalsFor } from "../../ui/server/terminal.js";
+import { type ShellInvocation, terminalsFor } from "../../ui/server/terminal.js";
 import { labAfter, sessionWith } from "./course.js";
 import { stateFolder } from "./done.js";
 import { findLab, type Lab, layOut } from "./format.js";
@@ -37,7 +37,7 @@ export interface RunningLab {
   /** The environment for commands that use the lab's cluster. */
   readonly env: NodeJS.ProcessEnv;
   /** The learner's own shell, set up for the lab. */
-  readonly shell: ShellCommand;
+  readonly shell: ShellInvocation;
   readonly pageUrl: string;
   stop(): Promise<void>;
 }

@@ -14,7 +14,7 @@ import { argumentsOf, isWithin, kubeconfigFor, variablesOf, withRoot } from "./p
 import { type ClusterSide, connectToMachine, openPodNetwork, type PodNetwork } from "./pod-network.js";
 import { linkVolumes, type PlacedVolume, placeVolumes, volumeFolder, writeVolume } from "./volumes.js";
 
-export interface RunOptions {
+export interface WorkloadRunOptions {
   readonly namespace?: string;
   readonly container?: string;
   readonly network: "host" | "pod";
@@ -28,7 +28,7 @@ export interface RunOptions {
 }
 
 export interface RunSettings {
-  readonly options: RunOptions;
+  readonly options: WorkloadRunOptions;
   /** The user's command, with the path of its program first. */
   readonly words: readonly string[];
   readonly server: string;

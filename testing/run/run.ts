@@ -6,7 +6,7 @@ import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import { upgradeConnector, type OpenConnection } from "./connection.js";
 import { startProcess, type UserProcess, withProgram } from "./process.js";
-import { prepareRunEnvironment, type RunOptions, type RunSettings, type RunEnvironment } from "./environment.js";
+import { prepareRunEnvironment, type WorkloadRunOptions, type RunSettings, type RunEnvironment } from "./environment.js";
 
 /** After this time without a pod, the user learns what the workload waits for. */
 const EXPLAIN_AFTER_MS = 5000;
@@ -153,7 +153,7 @@ export async function runWorkload(
   kubeconfig: readonly string[],
   workload: string,
   command: readonly string[],
-  options: RunOptions,
+  options: WorkloadRunOptions,
   warn: RunSettings["warn"],
 ): Promise<number> {
   if (options.network === "pod" && !options.mounts) throw new UserError("--network pod needs the pod's /etc/resolv.conf, so it does not work with --no-mounts");
