@@ -5,7 +5,7 @@ import { Command } from "commander";
 import { environmentFor } from "../cluster/identity/environment.js";
 import { keepFolder, removeFolder, temporaryFolder } from "../cluster/state/temporary/index.js";
 import { addAuditFlags } from "./audit.js";
-import { type AuditFlags, openAuditLog } from "../cluster/options/audit-log.js";
+import { type AuditFlags, openAuditLog } from "../cluster/audit/flags.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
 import { UserError } from "../client/user-error.js";
 import { addClusterFlags, type ClusterFlags } from "./flags.js";

@@ -9,7 +9,7 @@ import { resolveKubernetesVersion } from "../cluster/state/version-file.js";
 import { unsupportedNodeMessage } from "../cluster/options/node-version.js";
 import { admissionSettings } from "../cluster/options/admission-config.js";
 import { addAuditFlags } from "./audit.js";
-import { type AuditFlags, openAuditLog } from "../cluster/options/audit-log.js";
+import { type AuditFlags, openAuditLog } from "../cluster/audit/flags.js";
 import { missingClassesIn } from "./data/storage-classes.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
 import { whenOrphaned } from "../testing/envtest/parent.js";

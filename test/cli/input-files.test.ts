@@ -4,7 +4,7 @@ import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { admissionSettings } from "../../cluster/options/admission-config.js";
-import { openAuditLog } from "../../cluster/options/audit-log.js";
+import { openAuditLog } from "../../cluster/audit/flags.js";
 import { commandsFor } from "../../cli/commands.js";
 import { describeError } from "../../client/user-error.js";
 import { readDescription } from "../../testing/load/description.js";

@@ -5,7 +5,7 @@ import path from "node:path";
 import { createControllerFilter } from "../../cluster/options/controller-names.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import type { Logger } from "../../client/component/types.js";
-import { type AuditLog, openAuditLog } from "../../cluster/options/audit-log.js";
+import { type AuditLog, openAuditLog } from "../../cluster/audit/flags.js";
 import { readArguments, getFlagValue } from "./arguments.js";
 import type { Etcd } from "./etcd.js";
 import { klogError, klogLine } from "./klog.js";

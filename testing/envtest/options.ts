@@ -7,7 +7,7 @@ import { readTokenFile } from "../../server/auth/token-file.js";
 import { FLAGS } from "../../server/http/flags.js";
 import { validatePluginFlags } from "../../server/pipeline/admission/plugin-flags.js";
 import { admissionSettings } from "../../cluster/options/admission-config.js";
-import type { AuditFlags } from "../../cluster/options/audit-log.js";
+import type { AuditFlags } from "../../cluster/audit/flags.js";
 import { type EnvtestFlags, listOf, getFlagValue } from "./arguments.js";
 
 /** The options of a cluster for those flags of kube-apiserver that have an effect. Relative paths start at `cwd`. Throws an Error in kube-apiserver's words. */

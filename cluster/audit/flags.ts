@@ -2,7 +2,7 @@
 import { UserError } from "../../client/user-error.js";
 import type { AuditPolicy } from "../../server/audit/index.js";
 import { openLogFile } from "../../server/audit/log-file.js";
-import type { AuditSettings } from "../audit/log.js";
+import type { AuditSettings } from "./log.js";
 
 export interface AuditFlags {
   readonly auditLogPath?: string;
