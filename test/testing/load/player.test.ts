@@ -21,11 +21,11 @@ const request = (object: string, more: Partial<LoadRequest> = {}): LoadRequest =
 /** A server that answers when the test says so. */
 function slowServer() {
   const open: { path: string; answer: (code: number, text?: string) => void }[] = [];
-  const ask = (_: string, path: string) =>
+  const send = (_: string, path: string) =>
     new Promise((resolve) =>
       open.push({ path, answer: (statusCode, text = "{}") => resolve(Object.assign(Readable.from([Buffer.from(text)]), { statusCode, headers: {} })) }),
     );
-  return { server: { ask } as unknown as RestTransport, open };
+  return { server: { request: send } as unknown as RestTransport, open };
 }
 const turns = async (): Promise<void> => {
   for (let i = 0; i < 20; i++) await new Promise(setImmediate);
