@@ -28,9 +28,9 @@ export interface ClientListOptions {
 }
 
 /**
- * One resource, as an API client sees it. Every call takes the same way as an external request, with admission, validation and events for watchers. Returned
+ * One resource, as an API client sees it. Every call takes the same path as an external request, with admission, validation and events for watchers. Returned
  * objects are shared and must not be changed. Errors are ApiErrors (client/index.ts exports predicates for them). `namespace` is "" for cluster-scoped
- * resources, and for lists over all namespaces. Whole numbers are numbers up to 2^53 and bigints beyond, so that an object can be written back without loss.
+ * resources, and for lists over all namespaces. Integers are numbers up to 2^53 and bigints beyond, so that an object can be written back without loss.
  */
 export interface ResourceClient<T extends KubeObject = KubeObject> {
   get(namespace: string, name: string): Promise<T>;
@@ -72,7 +72,10 @@ export interface InformerHandler<T extends KubeObject> {
   add?(object: T): void;
   update?(object: T, old: T): void;
   delete?(object: T): void;
-  /** `add` only puts keys into queues. So a large cluster that starts again can call it later for the objects that have not changed, and after `update`. */
+  /**
+   * Declares that `add` only enqueues keys. When a large cluster restarts, `add` may then be delayed for unchanged
+   * objects, even until after `update`.
+   */
   readonly canWait?: true;
 }
 
@@ -94,7 +97,10 @@ export interface Informer<T extends KubeObject = KubeObject> {
   handle(handler: InformerHandler<T>, mentioning?: readonly string[]): () => void;
 }
 
-/** For `Informer.handle`, where the objects that exist need no look, because all that depends on them gets one at the start anyway. */
+/**
+ * Pass this as `mentioning` to `Informer.handle` to skip the existing objects, when everything that depends on them is
+ * synced at startup anyway.
+ */
 export const CHANGES_ONLY: readonly string[] = [];
 
 export interface Informers {

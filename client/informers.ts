@@ -10,10 +10,11 @@ import { IndexedInformer } from "./indexed-informer.js";
 import type { DeferredInitialSync } from "./deferred-initial-sync.js";
 
 /**
- * Informers that read the store directly. They get events in the turn of the commit, so they are never behind a write that their user has awaited. They use the
- * parsed objects of the store's entries, which takes no extra memory. When a kind is removed, so is its informer. `old`: only in a large cluster that starts again.
+ * Creates informers that read the store directly. They receive events in the turn of the commit, so they never lag
+ * behind an awaited write. They share the parsed objects of the store's entries, which takes no extra memory. An
+ * informer is removed with its kind. `initialSync` is set only when a large cluster restarts.
  */
-export function createInformers(services: Services, old?: DeferredInitialSync): Informers {
+export function createInformers(services: Services, initialSync?: DeferredInitialSync): Informers {
   const informers = new Map<string, StoreInformer>();
   const unsubscribe = services.kinds.follow(({ added, removed }) => {
     for (const kind of removed) {
@@ -31,10 +32,11 @@ export function createInformers(services: Services, old?: DeferredInitialSync): 
       const id = gvrKey(ref);
       let informer = informers.get(id);
       if (!informer) {
-        // a controller can follow a kind that the cluster's version of Kubernetes does not serve yet: no object ever comes
-        const kind = services.kinds.find(ref.group, ref.version, ref.resource) ?? KINDS.find((one) => gvrKey(one) === id && !serves(services.kinds.release, one));
+        // a controller may watch a kind that this Kubernetes version does not serve yet; its informer stays empty
+        const kind =
+          services.kinds.find(ref.group, ref.version, ref.resource) ?? KINDS.find((one) => gvrKey(one) === id && !serves(services.kinds.release, one));
         if (!kind) throw new Error(`no informer for ${id}: not served`);
-        informer = new StoreInformer(services, kind, old);
+        informer = new StoreInformer(services, kind, initialSync);
         informers.set(id, informer);
       }
       return informer as unknown as Informer<T>;
@@ -72,7 +74,7 @@ class StoreInformer extends IndexedInformer {
   constructor(
     private readonly services: Services,
     private kind: Kind,
-    private readonly old: DeferredInitialSync | undefined,
+    private readonly initialSync: DeferredInitialSync | undefined,
   ) {
     super();
     this.watcher = services.store.watch({ prefix: storagePrefix(kind), after: services.store.revision, onEvents: (events) => this.handleEvents(events) });
@@ -104,11 +106,11 @@ class StoreInformer extends IndexedInformer {
 
   private replayExisting(handler: InformerHandler<KubeObject>, mentioning: readonly string[] | undefined): void {
     const prefix = storagePrefix(this.kind);
-    const tell = (entry: KeyValue): void => {
+    const notify = (entry: KeyValue): void => {
       if (this.handlers.has(handler) && containsAny(entry, mentioning)) handler.add?.(decodeForInformer(entry, this.kind));
     };
-    if (this.old) this.old.replayExisting(prefix, tell, handler.canWait === true);
-    else for (const entry of this.services.store.list(prefix).entries) tell(entry);
+    if (this.initialSync) this.initialSync.replayExisting(prefix, notify, handler.canWait === true);
+    else for (const entry of this.services.store.list(prefix).entries) notify(entry);
   }
 
   /** Uses a changed definition of the kind from now on. */

@@ -32,7 +32,10 @@ export interface Cluster extends ClusterMethods {
   /** `https://127.0.0.1:PORT` */
   readonly url: string;
   readonly port: number;
-  /** False if the state folder already had a cluster, which keeps its nodes and classes. */
+  /**
+   * True if this start created the cluster. False if the state folder already had one, which keeps its nodes and
+   * classes.
+   */
   readonly made: boolean;
   /** Undefined when DNS is off. */
   readonly dnsPort: number | undefined;
@@ -68,30 +71,39 @@ export interface Cluster extends ClusterMethods {
    * tests short.
    */
   readonly time: ManualTime;
-  /** Makes a user who logs in with a certificate: `user({ name: "jane", groups: ["developers"] })`. Roles and bindings decide what the user may do. */
+  /**
+   * Creates a user who authenticates with a client certificate: `user({ name: "jane", groups: ["developers"] })`. RBAC
+   * decides what the user may do.
+   */
   user(options: UserOptions): User;
-  /** Says what an object waits for: `why("pod/web-0", { namespace })`. Without controllers there is nothing to say. */
+  /**
+   * Explains what an object is waiting for: `why("pod/web-0", { namespace })`. Without controllers the explanation is
+   * empty.
+   */
   readonly why: Why;
-  /** Makes requests of clients fail, wait or return old state, until the fault ends: `fault({ verb: "update", resource: "pods", error: 409, times: 3 })`. */
+  /**
+   * Injects a fault that makes client requests fail, wait or return stale data: `fault({ verb: "update", resource:
+   * "pods", error: 409, times: 3 })`.
+   */
   readonly fault: AddFault;
   /** The requests of clients so far: `requests({ verb: "patch", resource: "pods" })`. Those of the cluster's own controllers are left out. */
   readonly requests: RecordedRequests;
   /** Resolves when no controller has queued or running work. Future timers do not count. */
   settle(): Promise<void>;
   /**
-   * Makes an isolated copy: changes in one cluster do not appear in the other. The copy has its own port and kubeconfig, and the same users and tokens. Its
+   * Creates an isolated copy: changes in one cluster do not appear in the other. The copy has its own port and kubeconfig, and the same users and tokens. Its
    * controllers, kubelets and DNS start with the first change. It stops when this cluster stops, or before.
    */
   fork(): Promise<Cluster>;
   /** Saves the current state of the cluster, until the cluster stops. */
   snapshot(): Promise<Snapshot>;
   /**
-   * Restores a snapshot: its objects and the content of its volumes. Time and revisions go on, and watchers receive the changes. For a test that needs its own
+   * Restores a snapshot: its objects and the content of its volumes. Time and revisions keep advancing, and watchers receive the changes. For a test that needs its own
    * cluster, `fork` is faster.
    */
   restore(snapshot: Snapshot): Promise<void>;
   /**
-   * Stops the forks, then the cluster: streams, server, controllers, DNS and store, in this order, so that no answered write is lost. A cluster in memory
+   * Stops the forks, then the cluster: streams, server, controllers, DNS and store, in this order, so that no acknowledged write is lost. A cluster in memory
    * leaves nothing behind.
    */
   stop(): Promise<void>;
@@ -128,10 +140,10 @@ interface ClusterHandleOptions extends Pick<Cluster, "port" | "made" | "context"
   forkCluster(origin: ControlPlane): Promise<Cluster>;
 }
 
-/** The object that callers get for a control plane whose API server listens at `port`. */
+/** Creates the public `Cluster` for a control plane whose API server listens on `port`. */
 export function createClusterHandle(plane: ControlPlane, { port, dnsPort, kubeconfigPath, forkCluster, ...rest }: ClusterHandleOptions): Cluster {
-  const { common, volumesDir, client, informers, clock, time, why, context } = plane;
-  const connection = adminConnection(common, port);
+  const { config, volumesDir, client, informers, clock, time, why, context } = plane;
+  const connection = adminConnection(config, port);
   const kubeconfig = renderKubeconfig(connection);
   const getKubeconfigFile = kubeconfigFileGetter({ server: connection.server, kubeconfig }, kubeconfigPath, rest.context);
   return {

@@ -1,4 +1,7 @@
-/** What each copy of a cluster has of its own: an API server with a store, the components that act on its objects, and a clock. */
+/**
+ * Assembles the parts that each cluster and each fork has of its own: API server, clients, informers and simulated
+ * pods.
+ */
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -9,7 +12,7 @@ import { systemClock, isManual } from "../client/clock/clock.js";
 import { createControllerContext } from "../client/component/context.js";
 import { createJournal } from "../client/component/journal.js";
 import { createUsage } from "../kubelet/usage.js";
-import { createApiServer } from "../server/apiserver.js";
+import { type ApiServer, createApiServer } from "../server/apiserver.js";
 import { AuditBroadcaster } from "../server/audit/index.js";
 import { type Authenticator, createAuthenticator } from "../server/auth/authenticator.js";
 import { bootstrapTokenAuthenticator } from "../server/auth/bootstrap-tokens.js";
@@ -54,7 +57,10 @@ const DEFAULT_MAX_PODS = 200_000;
 /** The user and the field manager of the API server's own client. */
 const [LOOPBACK_USER, LOOPBACK_USER_AGENT] = ["system:apiserver", "kube-apiserver"];
 
-/** A user who has repaired what a controller failed at should not wait for minutes. Moved clocks keep client-go's back-off, because they skip it. */
+/**
+ * Caps retry delays, so that a user who has fixed a problem does not wait for minutes. Manual clocks keep client-go's
+ * backoff, because they skip it.
+ */
 const BRISK_RETRY_MS = 1000;
 
 /** In the bundle, this module and the script are in neighbouring folders of dist. When mockube runs from its sources, there is no such script. */
@@ -63,67 +69,84 @@ function replicaScript(): string | undefined {
   return existsSync(file) ? file : undefined;
 }
 
-/** Knows clients by their certificates, and by the tokens of the options, of service accounts and of Secrets. `now`: the time by which certificates expire. */
+/**
+ * Authenticates client certificates, static tokens, service account tokens and bootstrap tokens. `now` is the time by
+ * which certificates expire.
+ */
 function createClusterAuthenticator(
-  { clients, credentials, log, options }: SharedClusterConfig,
+  { clientCas, credentials, log, options }: SharedClusterConfig,
   { clock, store }: ControlPlaneOptions,
-  { audiences, authenticate: knows }: ServiceAccountTokens,
+  { audiences, authenticate }: ServiceAccountTokens,
   now: () => number,
 ): Authenticator {
   return createAuthenticator({
     audiences,
-    requests: [clientCertificateAuthenticator(clients, now)],
+    requests: [clientCertificateAuthenticator(clientCas, now)],
     tokens: [
       staticTokenAuthenticator(new Map([...(options.tokens ?? []), [credentials.token, ADMIN]]), audiences),
-      knows,
+      authenticate,
       bootstrapTokenAuthenticator(createObjectFinder(store), audiences, () => clock.now()),
     ],
     onFailure: (why) => log.warn({ error: why }, "nobody is known by what a request shows"),
   });
 }
 
-/** Makes the control plane. No component acts yet, and clients outside the process cannot reach it. */
-export function createControlPlane(common: SharedClusterConfig, planeOptions: ControlPlaneOptions, shutdown: ShutdownStack): ControlPlane {
-  const { options, log, ranges, runs, credentials } = common;
-  const { store, clock, folder, seed, wake = async () => {} } = planeOptions;
+interface ApiServerParts extends Pick<ControlPlane, "random" | "tokens"> {
+  readonly usage: ReturnType<typeof createUsage>;
+  readonly heartbeats: Heartbeats;
+  /** A function, because the simulated pods are created after the server. */
+  pods(): SimulatedPods["serving"] | undefined;
+}
+
+function createClusterApiServer(config: SharedClusterConfig, planeOptions: ControlPlaneOptions, parts: ApiServerParts): ApiServer {
+  const { options, log, ranges, runs } = config;
+  const { store, clock, deferredStart, ensureStarted } = planeOptions;
+  const { random, tokens, usage, heartbeats, pods } = parts;
+  return createApiServer({
+    store,
+    lazyObjects: lazyNodeLeases(heartbeats),
+    clock,
+    eventClock: isSkipping(clock) ? systemClock : clock,
+    expireEventsAfter: deferredStart && ensureStarted?.(),
+    random,
+    uid: () => randomUuid(random),
+    authenticator: createClusterAuthenticator(config, planeOptions, tokens, certificateTime(clock).now),
+    tokens,
+    kubernetesVersion: config.release.version,
+    authorization: options.authorization,
+    admission: options.admission,
+    podLimit: { maxPods: options.maxPods ?? DEFAULT_MAX_PODS, isHeapLow },
+    webhooks: { programs: config.programs, strict: options.webhooks === "strict", isClosed: options.outside === false, pods },
+    replica: replicaScript(),
+    usage: runs("kubelet") ? usage : undefined,
+    roles: runs("kubelet") && config.environment !== "none" ? [metricsReaderRole] : undefined,
+    frontProxy: config.frontProxy,
+    ranges,
+    controllers: runs("clusterrole-aggregation-controller"),
+    onError: (error, message) => log.error({ error: String(error) }, message),
+  });
+}
+
+/** Creates the control plane. No controller runs yet, and the API server does not listen yet. */
+export function createControlPlane(config: SharedClusterConfig, planeOptions: ControlPlaneOptions, shutdown: ShutdownStack): ControlPlane {
+  const { options, log, ranges, runs, credentials } = config;
+  const { store, clock, folder, seed, ensureStarted = async () => {} } = planeOptions;
   const random = seededRandom(seed);
   const credentialTime = credentialClock(clock);
-  const issuer = createTokens({ store, now: credentialTime.now, track: trackTokens(() => client), ...common.tokens });
+  const issuer = createTokens({ store, now: credentialTime.now, track: trackTokens(() => client), ...config.tokens });
   const tokens: ServiceAccountTokens = {
     ...issuer,
     grant: (account, bound, terms) => issuer.grant(account, bound, { ...terms, now: credentialTime.at(terms.now) }),
   };
   const usage = createUsage(options.pace ?? "instant", () => informers);
   const heartbeats = new Heartbeats();
-  const server = createApiServer({
-    store,
-    late: lazyNodeLeases(heartbeats),
-    clock,
-    eventClock: isSkipping(clock) ? systemClock : clock,
-    sortsEventsAfter: planeOptions.late && wake(),
-    random,
-    uid: () => randomUuid(random),
-    authenticator: createClusterAuthenticator(common, planeOptions, tokens, certificateTime(clock).now),
-    tokens,
-    kubernetesVersion: common.release.version,
-    authorization: options.authorization,
-    admission: options.admission,
-    podLimit: { maxPods: options.maxPods ?? DEFAULT_MAX_PODS, isHeapLow },
-    webhooks: { programs: common.programs, strict: options.webhooks === "strict", isClosed: options.outside === false, pods: () => pods?.serving },
-    replica: replicaScript(),
-    usage: runs("kubelet") ? usage : undefined,
-    roles: runs("kubelet") && common.environment !== "none" ? [metricsReaderRole] : undefined,
-    frontProxy: common.frontProxy,
-    ranges,
-    controllers: runs("clusterrole-aggregation-controller"),
-    onError: (error, message) => log.error({ error: String(error) }, message),
-  });
+  const server = createClusterApiServer(config, planeOptions, { random, tokens, usage, heartbeats, pods: () => pods?.serving });
   shutdown.add(() => server.stop());
   const { services } = server;
-  const activity = createActivity(wake);
-  const { awake, calm } = createStartupGates(planeOptions, activity, (uid) => pods?.kubelet.inside.knows(uid) !== false);
+  const activity = createActivity(ensureStarted);
+  const { waitForComponents, waitForQuiet } = createStartupGates(planeOptions, activity, (uid) => pods?.kubelet.inside.knows(uid) !== false);
   const time = isManual(clock)
-    ? manualTime(clock, activity, { onMoved: planeOptions.onMoved, follow: (onChange) => watchRelevantChanges(store, onChange) })
+    ? manualTime(clock, activity, { onMoved: planeOptions.onClockMoved, follow: (onChange) => watchRelevantChanges(store, onChange) })
     : undefined;
   const auditBroadcaster = new AuditBroadcaster();
   if (planeOptions.audit) auditBroadcaster.subscribe(planeOptions.audit);
@@ -141,12 +164,16 @@ export function createControlPlane(common: SharedClusterConfig, planeOptions: Co
     LOOPBACK_USER,
     LOOPBACK_USER_AGENT,
   );
-  const recorded = resolveRecordingOptions(options.requests);
-  const informers = createInformers(services, planeOptions.late?.old);
+  const recordingOptions = resolveRecordingOptions(options.requests);
+  const informers = createInformers(services, planeOptions.deferredStart?.initialSync);
   shutdown.add(() => informers.stop());
   const journal = createJournal(clock);
   const why = createWhy({
-    ...{ kinds: services.kinds, client, journal, now: () => clock.now(), still: time !== undefined && !isSkipping(clock) },
+    kinds: services.kinds,
+    client,
+    journal,
+    now: () => clock.now(),
+    still: time !== undefined && !isSkipping(clock),
     refused: async (service) => (pods ? explainClosedPorts(informers, pods.serving.connect, service) : []),
   });
   const pods: SimulatedPods | undefined = !runs("kubelet")
@@ -155,17 +182,17 @@ export function createControlPlane(common: SharedClusterConfig, planeOptions: Co
         clock,
         activity,
         journal,
-        awake,
-        calm,
+        waitForComponents,
+        waitForQuiet,
         folder,
-        release: common.release,
+        release: config.release,
         clusterIPs: ranges.clusterIPs,
         dns: () => plane.dns,
         api: () => plane.apiListener,
         access: {
           authenticator: server.authenticator,
           authorizer: services.authorizer,
-          secure: (connection, kubelet) => common.entrance().acceptInProcess(connection, kubelet),
+          secure: (connection, kubelet) => config.tlsTerminator().acceptInProcess(connection, kubelet),
         },
         informers: () => informers,
         token: tokens.forPod,
@@ -181,25 +208,34 @@ export function createControlPlane(common: SharedClusterConfig, planeOptions: Co
   let controlRoutes: ControlRoutes | undefined;
   const plane: ControlPlane = {
     ...planeOptions,
-    common,
+    config,
     random,
     server,
     tokens,
     auditBroadcaster,
     externalAudit,
-    requests: recordRequests(recorded, services.kinds, { all: auditBroadcaster, externalAudit }, () => clock.now()),
+    requests: recordRequests(recordingOptions, services.kinds, { all: auditBroadcaster, externalAudit }, () => clock.now()),
     faults,
     client,
-    libraryClient: createLibraryClient(recorded || {}, { client, rawClient, faults: faults.requests, externalAudit }),
+    libraryClient: createLibraryClient(recordingOptions || {}, { client, rawClient, faults: faults.requests, externalAudit }),
     informers,
     context: createControllerContext({
-      ...{ client, informers, clock, log, random, activity, heartbeats, journal, goesOn: planeOptions.wake !== undefined, begun: planeOptions.begun },
+      client,
+      informers,
+      clock,
+      log,
+      random,
+      activity,
+      heartbeats,
+      journal,
+      isResumed: planeOptions.ensureStarted !== undefined,
+      whenReady: planeOptions.whenReady,
       isBehind: () => store.isBehind === true,
-      isOldWork: planeOptions.late?.old.isOldWork,
+      isOldWork: planeOptions.deferredStart?.initialSync.isOldWork,
       longestRetryMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
     }),
     time,
-    why: (...args) => awake().then(() => why(...args)),
+    why: (...args) => waitForComponents().then(() => why(...args)),
     volumesDir: path.join(folder, "volumes"),
     pods,
     apiListener: undefined,
@@ -214,7 +250,7 @@ export function createControlPlane(common: SharedClusterConfig, planeOptions: Co
     restoreLock: createLimiter(),
     shutdown,
     user(userOptions) {
-      if (!common.signs) throw badRequest("this cluster has no certificate authority of its own");
+      if (!config.hasOwnCa) throw badRequest("this cluster has no certificate authority of its own");
       return issueClientCertificate(credentials.certificates.ca, userOptions, certificateTime(clock).now());
     },
   };

@@ -19,8 +19,8 @@ import type { ShutdownStack } from "./shutdown-stack.js";
 
 /** The settings of the HTTP server. `port` returns its port, `ready` the state for /readyz. */
 export function httpServerOptions(plane: ControlPlane, port: () => number, ready: () => boolean): HttpOptions {
-  const { common, tokens, pods } = plane;
-  const { options, host, log, ranges } = common;
+  const { config, tokens, pods } = plane;
+  const { options, host, log, ranges } = config;
   const address = (): string => `${host.includes(":") ? `[${host}]` : host}:${port()}`;
   return {
     audit: plane.externalAudit,
@@ -32,7 +32,7 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, ready
     ready: () => ready() && !plane.halted,
     flags: () => ({
       ...apiServerFlags(address(), options.authorization ?? "RBAC", ranges, tokens.issuers, options.clientCaFile),
-      ...(common.signs ? FRONT_PROXY_FLAGS : {}),
+      ...(config.hasOwnCa ? FRONT_PROXY_FLAGS : {}),
       ...options.flags,
     }),
     metrics: () => plane.context.queues.text() + (plane.dns?.metrics.text() ?? ""),
@@ -42,12 +42,12 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, ready
 }
 
 /** Undefined where the cluster may not reach anything outside of this process, or cannot make itself known there. */
-function remoteKubeletRuntime({ common, informers }: ControlPlane): HttpOptions["pods"] {
-  if (common.options.outside === false || !common.signs) return undefined;
+function remoteKubeletRuntime({ config, informers }: ControlPlane): HttpOptions["pods"] {
+  if (config.options.outside === false || !config.hasOwnCa) return undefined;
   let identity: KeyAndCert | undefined;
   // source: cmd/kubeadm/app/phases/certs/certlist.go KubeadmCertKubeletClient
   const made = (): KeyAndCert =>
-    issueClientCertificate(common.credentials.certificates.ca, { name: "kube-apiserver-kubelet-client", groups: [PRIVILEGED_GROUP] }, Date.now());
+    issueClientCertificate(config.credentials.certificates.ca, { name: "kube-apiserver-kubelet-client", groups: [PRIVILEGED_GROUP] }, Date.now());
   return createRemoteKubeletRuntime(
     () => informers,
     () => (identity ??= made()),
@@ -59,17 +59,17 @@ const NO_CLIENT_CAS: ClientCaBundle = { certificates: [], pem: "" };
 /** Listens at this port (0: any free port). Error: the operating system's. */
 export async function listen(plane: ControlPlane, wanted: number, ready: () => boolean, shutdown: ShutdownStack): Promise<number> {
   let port = wanted;
-  const { tls } = plane.common;
+  const { tls } = plane.config;
   // To send the list of client certificate authorities, Node first parses all authorities that it knows, which takes a tenth of the start. So the list is empty
   // until the cluster is ready.
   const clients = (): ClientCaBundle => (ready() ? tls.clients() : NO_CLIENT_CAS);
   const httpServer = plane.server.http({ ...httpServerOptions(plane, () => port, ready), tls: { ...tls, clients } });
-  if (isSkipping(plane.clock)) plane.clock.guests.observe(httpServer.server, ready);
+  if (isSkipping(plane.clock)) plane.clock.clientTracker.observe(httpServer.server, ready);
   routeForkRequests(httpServer.server, plane);
-  await httpServer.listen({ host: plane.common.host, port, backlog: BACKLOG });
+  await httpServer.listen({ host: plane.config.host, port, backlog: BACKLOG });
   shutdown.add(() => httpServer.close());
   shutdown.add(() => httpServer.closeStreams());
   port = (httpServer.server.address() as AddressInfo).port;
-  plane.apiListener = { port, enter: (connection) => plane.common.entrance().acceptInProcess(connection, httpServer.server) };
+  plane.apiListener = { port, enter: (connection) => plane.config.tlsTerminator().acceptInProcess(connection, httpServer.server) };
   return port;
 }

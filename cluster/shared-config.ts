@@ -41,15 +41,15 @@ interface ClusterSettings {
 export interface SharedClusterConfig extends ClusterSettings {
   readonly credentials: Credentials;
   /** Whether the cluster has its own certificate authority, and can make certificates for users. */
-  readonly signs: boolean;
+  readonly hasOwnCa: boolean;
   /** The certificate authorities for client certificates. */
-  readonly clients: () => ClientCaBundle;
+  readonly clientCas: () => ClientCaBundle;
   readonly tokens: Awaited<ReturnType<typeof tokenSettings>>;
   readonly tls: TlsOptions;
   /** The certificate that the API server shows to the servers of aggregated APIs; undefined without its own certificate authority. */
   frontProxy(): KeyAndCert | undefined;
-  /** The TLS entrance of all forks, which show the same certificate. */
-  readonly entrance: () => TlsTerminator;
+  /** Terminates TLS for all forks, which present the same certificate. */
+  readonly tlsTerminator: () => TlsTerminator;
   /** The ports that forks have had. */
   readonly ports: PortHistory;
 }
@@ -78,23 +78,32 @@ export function resolveSettings(options: ClusterOptions): ClusterSettings {
 export async function withCredentials(
   settings: ClusterSettings,
   folder: string | undefined,
-): Promise<{ readonly common: SharedClusterConfig; readonly saved: Promise<void> }> {
+): Promise<{ readonly config: SharedClusterConfig; readonly saved: Promise<void> }> {
   const { options, log, names, runs } = settings;
-  const given = canRunWithoutCa(options, runs) ? credentialsFromCertificate(options.certificate) : undefined;
-  const { credentials, saved } = given ?? (await loadCredentials(folder, names, Date.now()));
-  const clients = createClientCaProvider(given ? "" : credentials.certificates.ca.cert, options.clientCaFile, ({ message }) =>
+  const provided = canRunWithoutCa(options, runs) ? credentialsFromCertificate(options.certificate) : undefined;
+  const { credentials, saved } = provided ?? (await loadCredentials(folder, names, Date.now()));
+  const clientCas = createClientCaProvider(provided ? "" : credentials.certificates.ca.cert, options.clientCaFile, ({ message }) =>
     log.error({ error: message }, "the authorities of client certificates stay as they were"),
   );
   const tokens = await tokenSettings(options, credentials.serviceAccountKey);
-  const tls = { ...(options.certificate ?? withCaChain(credentials.certificates)), clients };
-  let entrance: TlsTerminator | undefined;
-  let shown: KeyAndCert | undefined;
+  const tls = { ...(options.certificate ?? withCaChain(credentials.certificates)), clients: clientCas };
+  let tlsTerminator: TlsTerminator | undefined;
+  let frontProxyCertificate: KeyAndCert | undefined;
   const frontProxy = (): KeyAndCert | undefined => {
-    if (!given) shown ??= issueClientCertificate(credentials.certificates.ca, { name: FRONT_PROXY_USER }, Date.now());
-    return shown;
+    if (!provided) frontProxyCertificate ??= issueClientCertificate(credentials.certificates.ca, { name: FRONT_PROXY_USER }, Date.now());
+    return frontProxyCertificate;
   };
-  const own = { credentials, signs: !given, clients, tokens, tls, frontProxy, entrance: () => (entrance ??= createTlsTerminator(tls)), ports: new PortHistory() };
-  return { common: { ...settings, ...own }, saved };
+  const own = {
+    credentials,
+    hasOwnCa: !provided,
+    clientCas,
+    tokens,
+    tls,
+    frontProxy,
+    tlsTerminator: () => (tlsTerminator ??= createTlsTerminator(tls)),
+    ports: new PortHistory(),
+  };
+  return { config: { ...settings, ...own }, saved };
 }
 
 /** Whether a cluster works without its own certificate authority, like kube-apiserver. Making one takes half of the start. */

@@ -38,8 +38,8 @@ import { createControlRoutes } from "./control/index.js";
 import { forkCluster } from "./copies/fork/index.js";
 
 /**
- * Starts a cluster: store → server → controllers and kubelet → DNS; ready when this resolves. Errors: StorageError, or the operating system's for ports and
- * folders.
+ * Starts a cluster: the store, the API server, the controllers and kubelets, then DNS. It is ready when this resolves.
+ * Rejects with a StorageError, or with a system error about a port or folder.
  */
 export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cluster> {
   const validated = validateClusterOptions(userOptions);
@@ -83,23 +83,23 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     const isFirstStart = store.count("/registry/namespaces/default") === 0;
 
     progress("Starting the API server");
-    const { common, saved } = await withCredentials(settings, folder);
+    const { config, saved } = await withCredentials(settings, folder);
     shutdown.add(() => saved.catch(() => {}));
     // with the same seed, a restart would repeat the UIDs and names of objects that still exist
     const seed = (options.seed ?? randomInt(2 ** 32)) + (isFirstStart ? 0 : store.revision);
     const audit = options.audit && (await openAudit(options.audit, () => clock.now(), log));
-    const { promise: begun, fulfill: markStarted } = createDeferred();
+    const { promise: whenReady, fulfill: markStarted } = createDeferred();
     // an import waits for controllers: for definitions to be established, and for the accounts of new namespaces
-    const late = isLargeCluster(store) && startObjects.found.length === 0 ? createDeferredStart(store, begun, shutdown) : undefined;
+    const deferredStart = isLargeCluster(store) && startObjects.found.length === 0 ? createDeferredStart(store, whenReady, shutdown) : undefined;
     const plane = createControlPlane(
-      common,
+      config,
       {
-        begun,
-        wake: late?.started,
-        late,
+        whenReady,
+        ensureStarted: deferredStart?.started,
+        deferredStart,
         store,
         clock,
-        onMoved: savedClock?.write,
+        onClockMoved: savedClock?.write,
         folder: dataFolder,
         audit,
         snapshots: folder === undefined ? undefined : { folder: path.join(folder, "snapshots"), store },
@@ -123,28 +123,28 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
         environment,
         isOverridden: startObjects.isOverridden,
         nodes: options.nodePools ?? options.nodes ?? 3,
-        metrics: common.runs("kubelet"),
+        metrics: config.runs("kubelet"),
         apiPort: port,
         clusterIPs: ranges.clusterIPs,
-        clientCa: common.clients().pem,
-        ownCa: common.signs ? common.credentials.certificates.ca.cert : "",
+        clientCa: config.clientCas().pem,
+        ownCa: config.hasOwnCa ? config.credentials.certificates.ca.cert : "",
         first: isFirstStart,
         corefile: defaultCorefile(DEFAULT_COREFILE),
         now: clock.now(),
       }),
     ]);
-    await startComponentsAndDns(plane, options.dnsPort ?? 0, shutdown, { progress, start: late?.start });
+    await startComponentsAndDns(plane, options.dnsPort ?? 0, shutdown, { progress, start: deferredStart?.start });
     if (options.publishNodePorts) await openNodePorts(plane, options.publishNodePorts, shutdown);
     if (options.publishIngress) {
       const { openIngress } = await import("./network/ingress/index.js");
       plane.ingress = await openIngress(plane, options.publishIngress, shutdown);
     }
-    const connection = adminConnection(common, port);
-    // the user's certificate may not match the address, but the server is in this process
+    const connection = adminConnection(config, port);
+    // a certificate that the user provided may not match the address, but the server runs in this process
     await importStartObjects(startObjects, { ...connection, url: connection.server, insecure: options.certificate !== undefined, proxy: false });
     const { revision } = store;
     const settle = async (): Promise<void> => {
-      if (late) return;
+      if (deferredStart) return;
       const idle = plane.context.activity.idle();
       await (isFirstStart || startObjects.found.length > 0 ? idle : idleOrBusy(store, revision, idle));
     };
@@ -159,7 +159,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     const contexts: ContextChange[] = [];
     shutdown.add(() => forgetKubeconfig(connection.server));
     for (const file of files) contexts.push(await writeKubeconfig(file, connection, folder));
-    // a fork made now must have the Events as well
+    // a fork created right after the start must include the Events too
     await settle();
     await upgrade?.commit();
     const stop = async (): Promise<void> => {
@@ -175,16 +175,19 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
   }
 }
 
-async function openNodePorts({ informers, pods, common }: ControlPlane, onWarning: true | ((warning: string) => void), shutdown: ShutdownStack): Promise<void> {
+async function openNodePorts({ informers, pods, config }: ControlPlane, onWarning: true | ((warning: string) => void), shutdown: ShutdownStack): Promise<void> {
   // without kubelets, no pod would answer
   if (!pods) return;
-  const warn = onWarning === true ? (line: string) => common.log.warn({}, line) : onWarning;
+  const warn = onWarning === true ? (line: string) => config.log.warn({}, line) : onWarning;
   const published = publishNodePorts({ informers, connect: pods.serving.connect, bind: pods.bind, warn });
   shutdown.add(() => published.stop());
   await published.settled();
 }
 
-/** The chosen clock. Throws if the cluster's time was moved ahead of the machine's, because the machine's clock would take it back. */
+/**
+ * Creates the clock that the option names. Throws if the real clock would take the cluster's time backwards, because it
+ * was moved ahead earlier.
+ */
 async function createClock(option: NonNullable<ClusterOptions["clock"]>, savedClock: ClockFile | undefined): Promise<Clock> {
   if (typeof option === "object") return option;
   const saved = (await savedClock?.read()) ?? 0;

@@ -24,22 +24,25 @@ import type { UserCredential, UserOptions } from "./identity/users.js";
 import type { Why } from "./calls/why.js";
 import type { DeferredInitialSync } from "../client/deferred-initial-sync.js";
 
-/** What a copy starts with. */
+/** The inputs of one control plane: that of a cluster, or of a fork. */
 export interface ControlPlaneOptions {
   readonly store: Store;
   readonly clock: Clock;
   /** Called with the new time when a manual clock was moved. */
-  readonly onMoved?: (now: number) => Promise<void>;
+  readonly onClockMoved?: (now: number) => Promise<void>;
   /** The folder for volumes, logs and the disks of nodes. */
   readonly folder: string;
   /** The seed of all random choices. */
   readonly seed: number;
-  /** Starts the components that act on objects, if they have not started; resolves when they have. */
-  wake?(): Promise<void>;
-  /** Only if the components start late because the cluster is large. Such a cluster may never be idle. */
-  readonly late?: Pick<DeferredStart, "old" | "acts"> | undefined;
-  /** Resolves when a new server is ready; Events wait for that. */
-  readonly begun?: Promise<void>;
+  /**
+   * Starts the controllers, kubelets and DNS if necessary, and resolves when they run. Absent if they start with the
+   * cluster.
+   */
+  ensureStarted?(): Promise<void>;
+  /** Only for a large cluster, whose components start after the API server. Such a cluster may never be idle. */
+  readonly deferredStart?: Pick<DeferredStart, "initialSync" | "acceptingWork"> | undefined;
+  /** Resolves when the cluster is ready. Events are held back until then. */
+  readonly whenReady?: Promise<void>;
   readonly audit?: AuditSink;
   /** The folder of named snapshots; undefined if they live only as long as the cluster. */
   readonly snapshots?: SnapshotsFolder;
@@ -49,8 +52,9 @@ export interface ControlPlaneOptions {
   readonly createControlRoutes: (plane: ControlPlane) => ControlRoutes;
 }
 
+/** A running cluster or fork, as the code in this folder sees it. Users of the library get a `Cluster`. */
 export interface ControlPlane extends ControlPlaneOptions {
-  readonly common: SharedClusterConfig;
+  readonly config: SharedClusterConfig;
   readonly random: Random;
   readonly server: ApiServer;
   readonly tokens: ServiceAccountTokens;
@@ -90,7 +94,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   ingress: IngressPorts | undefined;
   /** Stops the controllers and the kubelets; undefined before they start. */
   componentShutdown: ShutdownStack | undefined;
-  /** Lets one restore of a snapshot wait for the other. */
+  /** Serializes the restores of snapshots. */
   readonly restoreLock: Limiter;
   /** Set while a restore has replaced the files but not yet the objects. Forks and snapshots wait for it. */
   pendingRestore?: Promise<void> | undefined;
@@ -101,13 +105,14 @@ export interface ControlPlane extends ControlPlaneOptions {
   user(userOptions: UserOptions): UserCredential;
 }
 
+/** Starts the components of a large cluster after its API server is ready. See `components/deferred-start.ts`. */
 export interface DeferredStart {
-  readonly old: DeferredInitialSync;
+  readonly initialSync: DeferredInitialSync;
   /** Starts the components, one after the other, in later turns of the event loop. */
   start(plane: ControlPlane): void;
-  /** Resolves when the components take new work, or when the cluster stops before. */
-  acts(): Promise<void>;
-  /** Resolves when all components run and were told of all objects, or when the cluster stops before. */
+  /** Resolves when the components accept new work, or when the cluster stops. */
+  acceptingWork(): Promise<void>;
+  /** Resolves when all components run and have seen all existing objects, or when the cluster stops. */
   started(): Promise<void>;
 }
 

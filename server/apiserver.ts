@@ -45,13 +45,15 @@ interface ApiServerOptions {
   readonly clock: ExpiryClock;
   /** The clock by which Events expire; default: the cluster's. */
   readonly eventClock?: ExpiryClock;
-  /** Resolves when the controllers of a large cluster have looked at all objects. Its old Events do not expire before. */
-  readonly sortsEventsAfter?: Promise<void> | undefined;
+  /**
+   * Resolves when the controllers of a large cluster have seen all objects. Existing Events do not expire before that.
+   */
+  readonly expireEventsAfter?: Promise<void> | undefined;
   /** A seeded random number in [0,1). */
   random(): number;
   uid(): string;
   readonly authenticator: Authenticator;
-  /** Makes tokens for service accounts; without it, requests for tokens are refused. */
+  /** Issues service account tokens. Without it, token requests are rejected. */
   readonly tokens?: TokenIssuer & Partial<ServiceAccountTokens>;
   /** Default: the newest. */
   readonly kubernetesVersion?: KubernetesVersion;
@@ -66,18 +68,18 @@ interface ApiServerOptions {
   readonly roles?: readonly KubeObject[];
   /** The usage of pods and nodes; without it, metrics.k8s.io is not served. */
   readonly usage?: UsageSource;
-  readonly late?: Services["late"];
+  readonly lazyObjects?: Services["lazyObjects"];
   /** How to reach webhooks and aggregated APIs that are configured with a service. */
   readonly webhooks?: ServiceRouting;
   /** Calls the webhooks; default: this server does. */
   readonly webhookClient?: WebhookClient;
   /** Counts the calls of admission plugins; default: for /metrics. */
-  readonly admissionCounts?: Pick<AdmissionMetrics, "begins" | "ended" | "webhook">;
+  readonly admissionMetrics?: Pick<AdmissionMetrics, "begins" | "ended" | "webhook">;
   /** The script of threads that serve long requests, so that other requests need not wait (server/replica); absent: there are none. */
   readonly replica?: string;
   /** The client certificate with which this server may act for its users at aggregated servers. */
   frontProxy?(): Identity | undefined;
-  /** Gets errors in work that no request has started. */
+  /** Called for errors in background work. */
   onError?(error: unknown, message: string): void;
 }
 
@@ -92,15 +94,15 @@ export interface ApiServer {
   readonly authenticator: Authenticator;
   /** Finds the APIs of aggregated servers. */
   readonly aggregator: Aggregator;
-  /** The HTTP server, which can listen on a port or be called directly. */
+  /** Creates the HTTP server, which can listen on a port or be called directly. */
   http(options: HttpOptions): ReturnType<typeof createApp>;
-  /** The same for connections that another server accepts. */
-  guest(options: HttpOptions): ReturnType<typeof createAttachedServer>;
+  /** Creates an HTTP server for connections that are accepted elsewhere, as those of forks are. */
+  attachedHttp(options: HttpOptions): ReturnType<typeof createAttachedServer>;
   /**
-   * Creates the objects of a new cluster, and begins the server's background work: Events expire, custom kinds are registered. `made`: another server has
-   * created the objects already.
+   * Creates the default objects and starts the background work: the expiry of Events and the registration of custom
+   * kinds. A fork already has the objects, and passes `bootstrap: false`.
    */
-  start(made?: "made"): Promise<void>;
+  start(options?: { readonly bootstrap?: boolean }): Promise<void>;
   /** Waits for writes that are in progress. */
   stop(): Promise<void>;
 }
@@ -109,16 +111,19 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
   const { store, clock, authenticator, controllers = true, onError = () => {} } = options;
   const webhooks = options.webhookClient ?? createWebhookClient(createServiceResolver(store, options.webhooks), options.webhooks?.isClosed);
   const kinds = new KindCatalogue(undefined, releaseOf(options.kubernetesVersion));
-  const counts = new ServerMetrics(kinds, store);
-  const admissionCounts = options.admissionCounts ?? counts.admission;
-  const webhookCaller = { client: webhooks, uid: options.uid, counts: admissionCounts };
-  const configured = [mutatingPolicies(store), mutatingWebhooks(store, webhookCaller), validatingPolicies(store), validatingWebhooks(store, webhookCaller)];
+  const serverMetrics = new ServerMetrics(kinds, store);
+  const admissionMetrics = options.admissionMetrics ?? serverMetrics.admission;
+  const webhookCaller = { client: webhooks, uid: options.uid, counts: admissionMetrics };
+  const dynamicPlugins = [mutatingPolicies(store), mutatingWebhooks(store, webhookCaller), validatingPolicies(store), validatingWebhooks(store, webhookCaller)];
   const services: Services = {
     store,
-    late: options.late,
+    lazyObjects: options.lazyObjects,
     checkCapacity: options.podLimit && podLimitCheck(store, options.podLimit),
     kinds,
-    admission: createAdmissionChain(selectPlugins(pluginsForRelease(kinds.release, allOrderedPlugins(configured, options.admission)), options.admission), admissionCounts),
+    admission: createAdmissionChain(
+      selectPlugins(pluginsForRelease(kinds.release, allOrderedPlugins(dynamicPlugins, options.admission)), options.admission),
+      admissionMetrics,
+    ),
     resources: resourceHooks({ ranges: options.ranges, controllers, tokens: options.tokens, usage: options.usage }),
     authorizer: withPrivileged(options.authorization === "AlwaysAllow" ? ALWAYS_ALLOW : rbacAuthorizer(store)),
     authenticateToken: (token, audiences) => authenticator.token(token, audiences),
@@ -133,35 +138,53 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
   const tokenSettings = tokens && { audiences: tokens.audiences };
   const replicas = options.replica
     ? new ReplicaPool({
-        ...{ services, webhooks, tokens, admission: counts.admission, script: options.replica },
+        services,
+        webhooks,
+        tokens,
+        admission: serverMetrics.admission,
+        script: options.replica,
         settings: { kubernetesVersion, authorization, ranges, admission, controllers, tokens: tokenSettings },
       })
     : undefined;
   const aggregator = new Aggregator({ store, reach: options.webhooks, identity: options.frontProxy, own: options.usage && METRICS_API });
   const definitions = serveDefinitions(store, services.kinds, (webhook) => createWebhookConverter(webhooks, webhook, options.uid));
   const metrics = options.usage && serveMetrics(store, services.kinds, aggregator);
-  const instrumentedAuthenticator = counts.authenticating(authenticator);
+  const instrumentedAuthenticator = serverMetrics.instrumentAuthenticator(authenticator);
   let expiry: { stop(): void } | undefined;
   let registration: ReturnType<typeof registerCustomKinds> | undefined;
   const appOptions = ({ clock: streamClock, pods, audit, faults, tls, onInternalError, ...rest }: HttpOptions): AppOptions => {
     const flows = new FlowControl(store, streamClock);
     const openId = (socket?: Socket) => options.tokens?.documents?.(rest.address(socket));
-    const nonResource = nonResourceHandler({ services, aggregator, flows, openId, counts, ...rest });
-    return { services, authenticator: instrumentedAuthenticator, aggregator, flows, counts, clock: streamClock, pods, audit, faults, tls, onInternalError, nonResource, replicas };
+    const nonResource = nonResourceHandler({ services, aggregator, flows, openId, serverMetrics, ...rest });
+    return {
+      services,
+      authenticator: instrumentedAuthenticator,
+      aggregator,
+      flows,
+      serverMetrics,
+      clock: streamClock,
+      pods,
+      audit,
+      faults,
+      tls,
+      onInternalError,
+      nonResource,
+      replicas,
+    };
   };
   return {
     services,
     authenticator,
     aggregator,
     http: (http) => createApp(appOptions(http)),
-    guest: (http) => createAttachedServer(appOptions(http)),
-    async start(made) {
+    attachedHttp: (http) => createAttachedServer(appOptions(http)),
+    async start({ bootstrap = true } = {}) {
       expiry = startEventExpiry(services, {
         clock: options.eventClock ?? clock,
-        sortsAfter: options.sortsEventsAfter,
+        sortsAfter: options.expireEventsAfter,
         onError: (error) => onError(error, "an event did not expire"),
       });
-      if (!made)
+      if (bootstrap)
         await Promise.all([
           ensurePolicy(services, controllers, options.roles),
           ensureAPIServices(services),

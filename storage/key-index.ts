@@ -87,8 +87,8 @@ export class KeyIndex {
       held.entry = entry;
       return;
     }
-    const { isNew, unpacked: woken } = this.#leaves.put(entry);
-    this.#restless += woken;
+    const { isNew, unpacked } = this.#leaves.put(entry);
+    this.#restless += unpacked;
     if (isNew) this.#populate(entry.key, 1);
   }
 

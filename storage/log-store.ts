@@ -185,7 +185,7 @@ export class LogStore implements OpenedStore {
     const reserve = this.#log.reserve;
     if (this.#full && !this.#tried && reserve?.refill()) this.#full = false;
     this.#tried = false;
-    const { events, outcomes: verdicts } = decideBatch(this.#full ? writes.map(rejectCreates(name)) : writes, this.#keys, this.#revision);
+    const { events, outcomes } = decideBatch(this.#full ? writes.map(rejectCreates(name)) : writes, this.#keys, this.#revision);
     if (events.length > 0) {
       try {
         this.#log.append(events);
@@ -201,7 +201,9 @@ export class LogStore implements OpenedStore {
           }
         }
         // A decision may depend on a write that failed, so all writes of the batch fail.
-        const failure = isFull ? noSpaceError(name, error) : new StorageError("failed", `${name}: the write could not be committed: ${errorMessage(error)}`, error);
+        const failure = isFull
+          ? noSpaceError(name, error)
+          : new StorageError("failed", `${name}: the write could not be committed: ${errorMessage(error)}`, error);
         for (const write of writes) write.reject(failure);
         return;
       }
@@ -225,7 +227,7 @@ export class LogStore implements OpenedStore {
       this.#open.take(events, () => this.#keys.unpackedEntries());
     }
     for (let i = 0; i < writes.length; i++) {
-      const verdict = verdicts[i];
+      const verdict = outcomes[i];
       if ("outcome" in verdict) writes[i].resolve(verdict.outcome);
       else writes[i].reject(verdict.error);
     }

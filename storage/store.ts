@@ -6,7 +6,7 @@
  * - A write is decided on the latest state: the committed one with the earlier writes of the same turn. It is committed only if nothing that its decision read
  * has changed since; otherwise it is decided again. This store decides and commits in one turn, so one decision is enough. So there is no read-modify-write
  * race, and callers need not retry.
- * - Writes that arrive in one turn of the event loop share one commit, up to a limit. A write's promise settles only after its commit; watchers are told in that
+ * - Writes that arrive in one turn of the event loop share one commit, up to a limit. A write's promise settles only after its commit; watchers are notified in that
  * same turn, before the promise settles, in revision order.
  * - Readers (get, list) see only committed state.
  */
@@ -33,9 +33,12 @@ export interface KeyValue {
 
 /** Functions for parsed objects, which the store itself cannot read. */
 export interface MemoFormat {
-  /** Makes the same text again. */
+  /** Serializes the parsed object to the stored text. */
   text(memo: unknown): string;
-  /** Called when the entry rests: `memo` may replace its parts by equal ones of the entry before it. Its content stays the same. */
+  /**
+   * Called once the entry is no longer in active use. `memo` may replace its parts with equal parts of the preceding
+   * entry to save memory; its content must not change.
+   */
   share?(memo: unknown, neighbour: unknown): void;
 }
 
@@ -166,20 +169,20 @@ export interface Store {
   readonly revision: number;
   /** Reads from before this revision throw CompactedError. */
   readonly compacted: number;
-  /** More writes that can wait are queued than the next commit takes. */
+  /** True while more low-priority writes are queued than fit into the next commit. */
   readonly isBehind?: boolean;
   get(key: string): KeyValue | undefined;
   /** Entries sorted by the bytes of their keys. */
   list(prefix: string, options?: StoreListOptions): ListResult;
   /** The number of live keys under the prefix. */
   count(prefix: string): number;
-  /** `canWait`: where many such writes wait, later ones without this mark pass them. */
+  /** `canWait` marks a low-priority write: when many of these are queued, other writes overtake them. */
   write(key: string, decide: DecideWrite, canWait?: boolean): Promise<WriteOutcome>;
   watch(options: WatchOptions): Watcher;
   /** Drops the history before `revision`: earlier reads and watches fail afterwards. */
   compact(revision: number): Promise<void>;
   /**
-   * Makes an independent store in memory with the current state. It shares entries and their parsed forms, so it takes almost no time or memory. Writes that
+   * Creates an independent store in memory with the current state. It shares entries and their parsed forms, so it takes almost no time or memory. Writes that
    * are not committed yet are left out. The fork of a store in memory also has its history; that of a store on disk has none.
    */
   fork(): Store;

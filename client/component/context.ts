@@ -17,17 +17,17 @@ export function createControllerContext(deps: {
   readonly activity?: ActivityTracker;
   readonly heartbeats?: Heartbeats;
   readonly journal?: DecisionJournal;
-  readonly goesOn?: boolean;
+  readonly isResumed?: boolean;
   readonly isBehind?: () => boolean;
   readonly isOldWork?: (() => boolean) | undefined;
-  readonly begun?: Promise<void> | undefined;
+  readonly whenReady?: Promise<void> | undefined;
   readonly eventNames?: EventNameGenerator;
   readonly longestRetryMs?: number;
 }): ControllerContext {
-  const { client, informers, clock, log, random, goesOn, isBehind, isOldWork, begun, longestRetryMs } = deps;
+  const { client, informers, clock, log, random, isResumed, isBehind, isOldWork, whenReady, longestRetryMs } = deps;
   const activity = deps.activity ?? createActivity();
   const eventNames = deps.eventNames ?? createEventNameGenerator();
-  const recorder = createRecorders({ client, clock, log, activity, eventNames, begun });
+  const recorder = createRecorders({ client, clock, log, activity, eventNames, whenReady });
   return {
     client,
     informers,
@@ -40,7 +40,7 @@ export function createControllerContext(deps: {
     heartbeats: deps.heartbeats ?? new Heartbeats(),
     journal: deps.journal ?? createJournal(clock),
     queues: new WorkQueueMetrics(),
-    goesOn,
+    isResumed,
     isBehind,
     isOldWork,
     longestRetryMs,

@@ -54,7 +54,7 @@ export interface ControllerContext {
   /** Seeded random numbers in [0,1), for jitter, names and placement. */
   random(): number;
   /** In a fork: the origin's controllers have handled these objects already, so Events are not written again. */
-  readonly goesOn?: boolean;
+  readonly isResumed?: boolean;
   /** Whether the API server has more writes to do than it can do at once. Work that waits in a queue takes far less memory than writes that wait there. */
   readonly isBehind?: () => boolean;
   /** Whether the work that is queued right now is only the first look at an object after a restart. It waits for all other work. */

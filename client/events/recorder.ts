@@ -14,7 +14,7 @@ interface RecorderDeps {
   readonly activity: ActivityTracker;
   readonly eventNames: EventNameGenerator;
   /** Events are written from then on, because a server that starts has more urgent work. Undefined: at once. */
-  readonly begun?: Promise<void> | undefined;
+  readonly whenReady?: Promise<void> | undefined;
 }
 
 /** The user that writes a component's Events, and its field manager. */
@@ -47,9 +47,9 @@ function createRecorder(deps: RecorderDeps, component: string, host: string | un
   const events = deps.client.as(...recorderIdentity(component, host)).resource<Event>(EVENTS);
   const correlator = new EventCorrelator();
   const inFlight = new Map<Digest, Promise<void>>();
-  let hasBegun = deps.begun === undefined;
-  void deps.begun?.then(() => {
-    hasBegun = true;
+  let isReady = deps.whenReady === undefined;
+  void deps.whenReady?.then(() => {
+    isReady = true;
   });
 
   const write = async ({ key, event, patch }: EventCorrelateResult): Promise<void> => {
@@ -90,8 +90,8 @@ function createRecorder(deps: RecorderDeps, component: string, host: string | un
       const event = makeEvent(about, { type, reason, message, fieldPath }, { component, host }, name, now);
       const result = correlator.correlate(event, now, (involved) => deps.eventNames(involved, now));
       if (!result) return;
-      if (hasBegun) send(result);
-      else void deps.begun?.then(() => send(result));
+      if (isReady) send(result);
+      else void deps.whenReady?.then(() => send(result));
     },
   };
 }

@@ -31,7 +31,7 @@ export function createWorkQueue(
 ): WorkQueue {
   const workers = options.workers ?? 1;
   const backoff = exponentialBackoff(undefined, ctx.longestRetryMs);
-  const { batchDelayMs: patienceMs } = options;
+  const { batchDelayMs } = options;
   const count = (ctx.queues ?? new WorkQueueMetrics()).of(options.name);
   /**
    * Keys that need work, and since when: they wait, or were added again while they run. Each holds one count of `ctx.activity`; those of a patient queue share
@@ -49,17 +49,17 @@ export function createWorkQueue(
 
   const schedule = (): void => {
     if (stopped || waiting.isEmpty || running.size >= workers) return;
-    const when = patienceMs !== undefined && urgent.size === 0 ? "quiet" : "soon";
+    const when = batchDelayMs !== undefined && urgent.size === 0 ? "quiet" : "soon";
     if (scheduled[when]) return;
     scheduled[when] = true;
-    if (patienceMs !== undefined) ctx.activity.begin();
+    if (batchDelayMs !== undefined) ctx.activity.begin();
     const go = (): void => {
       scheduled[when] = false;
       pump();
-      if (patienceMs !== undefined) ctx.activity.end();
+      if (batchDelayMs !== undefined) ctx.activity.end();
     };
     if (when === "soon") setImmediate(go);
-    else ctx.activity.defer(go, patienceMs as number);
+    else ctx.activity.defer(go, batchDelayMs as number);
   };
 
   const pump = (): void => {
@@ -80,11 +80,11 @@ export function createWorkQueue(
       return;
     }
     // deferred work must hold a count of its own
-    if (patienceMs !== undefined) ctx.activity.begin();
+    if (batchDelayMs !== undefined) ctx.activity.begin();
     ctx.activity.defer(() => {
       if (!stopped) line(key);
       schedule();
-      if (patienceMs !== undefined) ctx.activity.end();
+      if (batchDelayMs !== undefined) ctx.activity.end();
     }, size * DELAY_MS_PER_POD);
   };
 
@@ -95,7 +95,7 @@ export function createWorkQueue(
     dirty.delete(key);
     urgent.delete(key);
     running.add(key);
-    if (patienceMs !== undefined) ctx.activity.begin();
+    if (batchDelayMs !== undefined) ctx.activity.begin();
     try {
       const next = await options.reconcile(key);
       backoff.forget(key);
@@ -121,7 +121,7 @@ export function createWorkQueue(
       dirty.set(key, performance.now());
       count.adds++;
       count.depth++;
-      if (patienceMs === undefined) ctx.activity.begin();
+      if (batchDelayMs === undefined) ctx.activity.begin();
     } else if (isOld || !waiting.removeLowPriority(key)) return;
     // A running key waits again when it is done.
     if (running.has(key)) return;
@@ -160,7 +160,7 @@ export function createWorkQueue(
       for (const { timer } of delayed.values()) ctx.clock.clearTimeout(timer);
       delayed.clear();
       // Running work ends its own count.
-      if (patienceMs === undefined) for (const _ of dirty) ctx.activity.end();
+      if (batchDelayMs === undefined) for (const _ of dirty) ctx.activity.end();
       count.depth -= dirty.size;
       dirty.clear();
       waiting.clear();

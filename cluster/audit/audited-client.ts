@@ -12,7 +12,8 @@ type Annotate = NonNullable<WriteOptions["annotate"]>;
  * A client in this process whose requests appear in the audit log, so that a user who looks for what changed an object also finds the controllers. Watches are
  * left out: informers in this process send no requests. The events have no sourceIPs.
  */
-export const auditedClient = (inner: Client, audience: AuditBroadcaster, user: string, agent: string): Client => interceptClient(inner, createAuditInterceptor(audience), user, agent);
+export const auditedClient = (inner: Client, audience: AuditBroadcaster, user: string, agent: string): Client =>
+  interceptClient(inner, createAuditInterceptor(audience), user, agent);
 
 function createAuditInterceptor(audience: AuditBroadcaster): ClientInterceptor {
   const audited = async <R>(
@@ -35,19 +36,19 @@ function createAuditInterceptor(audience: AuditBroadcaster): ClientInterceptor {
       requestURI: `/${parts.filter(Boolean).join("/")}`,
       sourceIPs: [],
       userAgent: agent,
-      about: () => ({ attributes: { user: identity, verb, group, resource, subresource, namespace, name }, version }),
+      getAttributes: () => ({ attributes: { user: identity, verb, group, resource, subresource, namespace, name }, version }),
     });
-    recording.by(identity);
-    if (body !== undefined) recording.brings((body as Partial<KubeObject>).metadata, () => goJson(body));
+    recording.authenticated(identity);
+    if (body !== undefined) recording.logRequestObject((body as Partial<KubeObject>).metadata, () => goJson(body));
     try {
       const answer = await run({ annotate: (...note) => recording.annotate(...note) });
-      if (answer !== undefined) recording.answers(undefined, () => goJson(answer));
+      if (answer !== undefined) recording.logResponseObject(undefined, () => goJson(answer));
       recording.started(verb === "create" ? 201 : 200);
       return answer;
     } catch (error) {
       // the cluster has stopped, and over HTTP there would be no answer either
       if (error instanceof StorageError && error.code === "closed") throw error;
-      if (error instanceof ApiError) recording.answers(error.status, () => goJson(error.status));
+      if (error instanceof ApiError) recording.logResponseObject(error.status, () => goJson(error.status));
       recording.started(error instanceof ApiError ? error.code : 500);
       throw error;
     }

@@ -51,11 +51,11 @@ export async function openAudit({ onEvent, lines, policy }: AuditSettings, now: 
 const FORK_ANNOTATION = "mockube.dev/fork";
 
 /** The same log for a fork. `url`: the address at which the fork listens. */
-export const createForkAuditLog = ({ evaluatePolicy: judge, emit: tell }: AuditSink, now: () => number, url: () => string): AuditSink => ({
-  evaluatePolicy: judge,
+export const createForkAuditLog = ({ evaluatePolicy, emit }: AuditSink, now: () => number, url: () => string): AuditSink => ({
+  evaluatePolicy,
   now,
   // an event from a fork of a fork has the annotation already
-  emit: ({ tail, ...event }) => tell({ ...event, tail: { ...tail, annotations: sorted({ [FORK_ANNOTATION]: url(), ...tail.annotations }) } }),
+  emit: ({ tail, ...event }) => emit({ ...event, tail: { ...tail, annotations: sorted({ [FORK_ANNOTATION]: url(), ...tail.annotations }) } }),
 });
 
 async function loadPolicy(policy: AuditSettings["policy"], warn: (text: string) => void): Promise<AuditPolicy> {

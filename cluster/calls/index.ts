@@ -21,10 +21,10 @@ export interface ClusterMethods {
 }
 
 export function createClusterMethods(plane: ControlPlane): ClusterMethods {
-  const { libraryClient: caller, informers, clock, time, why, pods, server, context } = plane;
+  const { libraryClient, informers, clock, time, why, pods, server, context } = plane;
   const parts: CallContext = {
     kinds: server.services.kinds,
-    client: caller,
+    client: libraryClient,
     informers,
     clock,
     // a skipping clock moves on by itself

@@ -59,7 +59,7 @@ export interface ControllerDeps {
   /** How long a finished Job with a TTL stays at least. */
   readonly shortestStayMs?: number;
   /** Adds injected faults to volume drivers. */
-  faulty?(drivers: Drivers): Drivers;
+  injectFaults?(drivers: Drivers): Drivers;
 }
 
 /** Controllers that are part of kube-apiserver itself, and run even if all others are off. */
@@ -125,10 +125,10 @@ export function createControllers({
   others,
   askServer,
   shortestStayMs,
-  faulty = (drivers) => drivers,
+  injectFaults = (drivers) => drivers,
 }: ControllerDeps): Controller[] {
   const served = servedResources(kinds);
-  const drivers = faulty(driversOf({ volumesDir, environment }));
+  const drivers = injectFaults(driversOf({ volumesDir, environment }));
   return [
     serviceAccountController,
     clusterRoleAggregationController,

@@ -47,7 +47,7 @@ function* preloadObjects({ store, server }: ControlPlane, resources: readonly st
 
 /** `ready`: resolves when the cluster has said that it is ready. */
 export function createDeferredStart(store: Store, ready: Promise<void>, shutdown: ShutdownStack): DeferredStart {
-  const old = new DeferredInitialSync(store);
+  const initialSync = new DeferredInitialSync(store);
   const [acting, finished] = [createDeferred(), createDeferred()];
   let isStopped = false;
   const finish = (): void => {
@@ -78,15 +78,15 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
     await new Promise<void>((resolve) => plane.context.activity.defer(resolve, MAX_DEFER_MS));
     await runInTimeSlices(preloadObjects(plane, READ_LATER));
     await startEach(components.filter(({ readsAll }) => readsAll));
-    await runInTimeSlices(old.replayDeferred());
+    await runInTimeSlices(initialSync.replayDeferred());
   }
 
   return {
-    old,
-    acts: () => acting.promise,
+    initialSync,
+    acceptingWork: () => acting.promise,
     started: () => finished.promise,
     start(plane) {
-      old.markRevision();
+      initialSync.markRevision();
       shutdown.add(() => {
         isStopped = true;
         finish();
@@ -98,7 +98,7 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
         .then(() => run(plane))
         .catch((error: Error) => {
           plane.halted = error;
-          plane.common.log.error({ error: String(error) }, "not all controllers have started");
+          plane.config.log.error({ error: String(error) }, "not all controllers have started");
         })
         .finally(() => {
           activity.end();

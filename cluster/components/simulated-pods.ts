@@ -54,9 +54,9 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   /** See `ClusterOptions.programMemory`. */
   readonly programMemory?: number;
   /** Resolves when the kubelets have started, and the pod with this uid has what its programs need. */
-  awake(uid: string): Promise<void>;
+  waitForComponents(uid: string): Promise<void>;
   /** Resolves when the kubelets have started and the cluster is idle, apart from components that wait for this themselves. */
-  calm(): Promise<void>;
+  waitForQuiet(): Promise<void>;
   /** Where pods reach the API server; undefined until it listens. */
   api(): InProcessListener | undefined;
   /** How the kubelets authenticate and authorize clients. */
@@ -127,8 +127,8 @@ export function createSimulatedPods({
   dns,
   token,
   hasTokens,
-  awake,
-  calm,
+  waitForComponents,
+  waitForQuiet,
   api,
   access,
   programs,
@@ -182,13 +182,13 @@ export function createSimulatedPods({
   };
   const kubelet: Kubelet = createKubelet({ ...options, clusterIPs, terminations, inside: { containers, logs, place, standInFor } });
   const serving = createServing({
-    inside: { ...kubelet.inside, container: (uid, name) => awake(uid).then(() => kubelet.inside.container(uid, name)) },
+    inside: { ...kubelet.inside, container: (uid, name) => waitForComponents(uid).then(() => kubelet.inside.container(uid, name)) },
     logs,
     containers,
     pod: (namespace, name) => informers().informer<Pod>(PODS).get(namespace, name),
     now: () => clock.now(),
   });
-  const connect: StreamingRuntime["connect"] = (address, port) => calm().then(() => containers.dial(address, port, API_ADDRESS));
+  const connect: StreamingRuntime["connect"] = (address, port) => waitForQuiet().then(() => containers.dial(address, port, API_ADDRESS));
   const running: StreamingRuntime = { ...serving, connect };
   const kubelets = createNodeServers(
     informers,

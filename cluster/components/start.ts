@@ -28,18 +28,18 @@ export async function startComponentsAndDns(
   options: StartComponentsOptions = {},
 ): Promise<void> {
   const { progress = () => {}, start = startComponents } = options;
-  const { common, clock, store, context, onMoved } = plane;
+  const { config, clock, store, context, onClockMoved } = plane;
   if (isSkipping(clock)) {
     const skipping = startSkipping({
       clock,
       activity: context.activity,
       store,
-      keep: onMoved,
-      onError: (error) => common.log.error({ error: String(error) }, "where the clock stands was not written down"),
+      keep: onClockMoved,
+      onError: (error) => config.log.error({ error: String(error) }, "where the clock stands was not written down"),
     });
     shutdown.add(() => skipping.stop());
   }
-  if (common.runs("external-addresses")) progress("Starting the controllers and the kubelets");
+  if (config.runs("external-addresses")) progress("Starting the controllers and the kubelets");
   shutdown.add(() => plane.componentShutdown?.unwind());
   start(plane);
   if (dnsPort === false) return;
@@ -58,10 +58,10 @@ interface ComponentStartStep extends Pick<Controller, "readsAll"> {
 
 /** The same as steps, one for each component. */
 export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentStartStep> {
-  const { common, server, tokens, volumesDir, pods, context, faults } = plane;
+  const { config, server, tokens, volumesDir, pods, context, faults } = plane;
   const componentShutdown = createShutdownStack();
   plane.componentShutdown = componentShutdown;
-  const { ranges, runs, environment, credentials } = common;
+  const { ranges, runs, environment, credentials } = config;
   const { ca } = credentials.certificates;
   const credentialTime = certificateTime(context.clock);
   const running: RunningController[] = [];
@@ -82,15 +82,15 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
     kubelet: pods?.kubelet,
     others: (namespace) => server.aggregator.empty(namespace),
     askServer: (question) => server.aggregator.read(question),
-    shortestStayMs: isManual(context.clock) ? 0 : common.options.shortestStopMs,
-    faulty: faults.drivers,
+    shortestStayMs: isManual(context.clock) ? 0 : config.options.shortestStopMs,
+    injectFaults: faults.drivers,
   });
   yield* components.filter(({ name }) => runs(name)).map(toStartStep);
 }
 
 /** Starts DNS at this port (0: any free port). */
 async function startClusterDns(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<void> {
-  const { host, log, options, credentials } = plane.common;
+  const { host, log, options, credentials } = plane.config;
   const { grpc, ...settings } = options.dns ?? {};
   const overGrpc = grpc && { port: grpc.port, tls: grpc.plaintext ? undefined : credentials.certificates.server };
   const { informers, clock } = plane;
@@ -105,7 +105,7 @@ async function startClusterDns(plane: ControlPlane, port: number, shutdown: Shut
     log,
     random: seededRandom(plane.seed ^ DNS_SEED),
     faults: plane.faults.names,
-    readsAfter: plane.late && plane.wake?.(),
+    readsAfter: plane.deferredStart && plane.ensureStarted?.(),
   });
   shutdown.add(() => dns.stop());
   plane.dns = dns;

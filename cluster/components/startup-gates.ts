@@ -9,36 +9,40 @@ const POLL_INTERVAL_MS = 50;
 
 interface DeferredComponents {
   /** Resolves when they have started. Absent: they ran before any client came. */
-  wake?(): Promise<void>;
-  /** Only in a large cluster. `acts` resolves when they take new work, which is sooner. */
-  readonly late?: { acts(): Promise<void> } | undefined;
+  ensureStarted?(): Promise<void>;
+  /** Only in a large cluster. `acceptingWork` resolves when they take new work, which is sooner. */
+  readonly deferredStart?: { acceptingWork(): Promise<void> } | undefined;
 }
 
 interface StartupGates {
   /** For a client that asks what controllers know, or that looks into the pod with this uid. */
-  awake(uid?: string): Promise<void>;
+  waitForComponents(uid?: string): Promise<void>;
   /** For connections to pods. It does not wait until the controllers are idle, because one of them may be waiting for this webhook. */
-  calm(): Promise<void>;
+  waitForQuiet(): Promise<void>;
 }
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => systemClock.setTimeout(resolve, ms));
 
 /** `isKnown`: whether its kubelet has looked at a pod. */
-export function createStartupGates({ wake, late }: DeferredComponents, activity: ActivityTracker, isKnown: (uid: string) => boolean): StartupGates {
-  if (!wake) return { awake: async () => {}, calm: async () => {} };
-  let rested: Promise<void> | undefined;
-  let isCalm = false;
+export function createStartupGates(
+  { ensureStarted, deferredStart }: DeferredComponents,
+  activity: ActivityTracker,
+  isKnown: (uid: string) => boolean,
+): StartupGates {
+  if (!ensureStarted) return { waitForComponents: async () => {}, waitForQuiet: async () => {} };
+  let idle: Promise<void> | undefined;
+  let isQuiet = false;
 
-  const calm = async (): Promise<void> => {
-    if (isCalm) return;
-    await Promise.race([late ? late.acts() : wake(), sleep(MAX_WAIT_MS)]);
+  const waitForQuiet = async (): Promise<void> => {
+    if (isQuiet) return;
+    await Promise.race([deferredStart ? deferredStart.acceptingWork() : ensureStarted(), sleep(MAX_WAIT_MS)]);
     await new Promise<void>((resolve) => activity.defer(resolve, MAX_WAIT_MS));
-    isCalm = true;
+    isQuiet = true;
   };
-  const awakeInLarge = async (uid?: string): Promise<void> => {
-    if (uid === undefined) return wake().then(calm);
-    await late?.acts();
+  const waitInLargeCluster = async (uid?: string): Promise<void> => {
+    if (uid === undefined) return ensureStarted().then(waitForQuiet);
+    await deferredStart?.acceptingWork();
     while (activity.busy && !isKnown(uid)) await sleep(POLL_INTERVAL_MS);
   };
-  return { calm, awake: late ? awakeInLarge : () => (rested ??= wake().then(() => activity.idle())) };
+  return { waitForQuiet, waitForComponents: deferredStart ? waitInLargeCluster : () => (idle ??= ensureStarted().then(() => activity.idle())) };
 }

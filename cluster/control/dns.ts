@@ -7,10 +7,10 @@ import { toLocalHost } from "./address.js";
 import { dnsQuery } from "./dns-query.js";
 
 /** The ports and settings of DNS. */
-export function dnsRoutes(plane: Pick<ControlPlane, "client" | "common" | "dns" | "wake">): ControlRoutes {
+export function dnsRoutes(plane: Pick<ControlPlane, "client" | "config" | "dns" | "ensureStarted">): ControlRoutes {
   const running = async (): Promise<DnsResponder> => {
     // the DNS of a fork may not have started
-    await plane.wake?.();
+    await plane.ensureStarted?.();
     if (!plane.dns) throw badRequest("this cluster has no DNS");
     return plane.dns;
   };
@@ -18,7 +18,7 @@ export function dnsRoutes(plane: Pick<ControlPlane, "client" | "common" | "dns" 
     "GET dns/query": async (query) => dnsQuery(query, await running(), plane.client, DEFAULT_COREFILE.domain),
     async "GET dns"() {
       const { port, grpcPort } = await running();
-      return { address: toLocalHost(plane.common.host), port, grpcPort, domain: DEFAULT_COREFILE.domain };
+      return { address: toLocalHost(plane.config.host), port, grpcPort, domain: DEFAULT_COREFILE.domain };
     },
   };
 }

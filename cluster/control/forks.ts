@@ -29,8 +29,8 @@ function parseViaParameter(query: URLSearchParams): string | undefined {
 
 /** Makes forks, lists them and ends them. */
 export function forkRoutes(plane: ControlPlane): ControlRoutes {
-  const { forkLease: tenancy, forks } = plane;
-  const family = tenancy?.family ?? { size: 0 };
+  const { forkLease, forks } = plane;
+  const family = forkLease?.family ?? { size: 0 };
   let last = 0;
   plane.shutdown.add(() => Promise.all([...forks.values()].map(({ end }) => end())));
 
@@ -41,7 +41,7 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
     family.size++;
     shutdown.add(() => family.size--);
     // a fork in use keeps the fork that it was made of
-    shutdown.add(tenancy?.hold() ?? (() => {}));
+    shutdown.add(forkLease?.hold() ?? (() => {}));
     const lease = createIdleLease(idleMs, end);
     shutdown.add(lease.end);
     try {
@@ -53,8 +53,8 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
       const id = `fork-${++last}`;
       const url = via === undefined ? fork.cluster.url : `${via}${FORK_PATH_PREFIX}${id}`;
       const kubeconfig = renderKubeconfig({ server: url, ca, token });
-      const control = controlPort && formatHostPort(plane.common.host, controlPort);
-      const dns = dnsPort === undefined ? undefined : formatHostPort(plane.common.host, dnsPort);
+      const control = controlPort && formatHostPort(plane.config.host, controlPort);
+      const dns = dnsPort === undefined ? undefined : formatHostPort(plane.config.host, dnsPort);
       const info: ForkInfo = { id, url, token, ca, kubeconfig, dns, ...(control ? { control } : {}) };
       if (plane.childForks.isClosed) throw clusterStoppedError();
       forks.set(id, { info, end, server: fork.server, hold: lease.hold });

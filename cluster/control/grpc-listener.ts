@@ -5,16 +5,16 @@ import type { ShutdownStack } from "../shutdown-stack.js";
 
 /** Listens for gRPC clients at this port (0: any free port). The gRPC code is loaded with the first connection. Error: the operating system's. */
 export async function listenControlGrpc(plane: ControlPlane, port: number, serving: () => boolean, shutdown: ShutdownStack): Promise<void> {
-  const { common, forkLease: tenancy } = plane;
+  const { config, forkLease } = plane;
   const open = async () => (await import("./grpc/index.js")).createControlGrpcServer(plane, () => serving() && !plane.halted);
   let control: ReturnType<typeof open> | undefined;
   const enter = async (socket: Socket): Promise<void> => {
-    if (tenancy) socket.once("close", tenancy.hold());
+    if (forkLease) socket.once("close", forkLease.hold());
     control ??= open();
     (await control).enter(socket);
   };
-  const listen = (): Promise<ListeningPort> => listenTcp(common.host, port, enter);
-  const listener = await (port === 0 ? common.ports.take(listen) : listen());
+  const listen = (): Promise<ListeningPort> => listenTcp(config.host, port, enter);
+  const listener = await (port === 0 ? config.ports.take(listen) : listen());
   shutdown.add(() => listener.close());
   shutdown.add(async () => (await control)?.stop());
   plane.controlPort = listener.port;

@@ -18,7 +18,7 @@ import { waitRoutes } from "./wait.js";
 import { whyRoutes } from "./why.js";
 
 export function createControlRoutes(plane: ControlPlane): ControlRoutes {
-  const { clock, auditBroadcaster: audience, common, wake, late } = plane;
+  const { clock, auditBroadcaster, config, ensureStarted, deferredStart } = plane;
   const calls = createClusterMethods(plane);
   const { apply, wait } = trackCalls(clock, calls);
   return {
@@ -30,11 +30,11 @@ export function createControlRoutes(plane: ControlPlane): ControlRoutes {
     ...whyRoutes(plane.why),
     ...faultRoutes(plane.faults),
     ...recordedRoutes(plane.requests),
-    ...requestRoutes(audience, () => clock.now(), plane.server.services.kinds),
+    ...requestRoutes(auditBroadcaster, () => clock.now(), plane.server.services.kinds),
     ...userRoutes(plane.user),
     ...dnsRoutes(plane),
     ...runRoutes(plane, calls.get),
     // the page shows the first cluster, not its forks
-    ...pageRoutes(wake && !late ? undefined : common.options.page),
+    ...pageRoutes(ensureStarted && !deferredStart ? undefined : config.options.page),
   };
 }

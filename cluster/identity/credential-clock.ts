@@ -6,8 +6,8 @@ import { isSkipping } from "../time/skipping/clock.js";
 const MACHINE_TIME = { now: () => systemClock.now(), at: () => systemClock.now() };
 
 /**
- * The time by which credentials expire: the machine's if the cluster's clock skips, because otherwise they would expire at once. `at` converts a moment of the
- * cluster's clock.
+ * The clock by which credentials expire. With a skipping clock it is the machine's, because they would otherwise expire
+ * at once. `at` converts a time from the cluster's clock.
  */
 export const credentialClock = (clock: Clock): { now(): number; at(moment: number): number } =>
   isSkipping(clock) ? MACHINE_TIME : { now: () => clock.now(), at: (moment) => moment };

@@ -100,7 +100,10 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   control: within({ port }),
   etcd: within({ port }),
   fromSnapshot: file,
-  publishNodePorts: { expected: "true, false or a function that hears warnings", isValid: (value) => typeof value === "boolean" || typeof value === "function" },
+  publishNodePorts: {
+    expected: "true, false or a function that hears warnings",
+    isValid: (value) => typeof value === "boolean" || typeof value === "function",
+  },
   dns: { ...within(DNS), isTolerated: isFalsy },
   kubernetesVersion: { expected: joinWithOr(quoted(KUBERNETES_VERSIONS)), isValid: (value) => typeof value === "string" && findRelease(value) !== undefined },
   environment: oneOf(ENVIRONMENTS),
@@ -114,7 +117,8 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   images: oneOf(IMAGE_MODES),
   programs: {
     expected: "an object of programs by the names of images: functions, or objects with a function `fetch`",
-    isValid: (value) => isObject(value) && Object.values(value as object).every((one) => typeof one === "function" || (isObject(one) && hasMethods("fetch")(one))),
+    isValid: (value) =>
+      isObject(value) && Object.values(value as object).every((one) => typeof one === "function" || (isObject(one) && hasMethods("fetch")(one))),
   },
   maxPods: { expected: "a whole number", isValid: isNonNegativeInteger },
   programMemory: { expected: "a number of bytes", isValid: isNonNegativeInteger },
@@ -165,14 +169,15 @@ const allowsUnknownOptions = (path: string): boolean => !path.includes(".") || /
 
 /** Checks the options of `startCluster`. Throws a TypeError for an invalid option. */
 export function validateClusterOptions(options: ClusterOptions): ClusterOptions {
-  for (const { text, path, isForeign, isTolerated: ran } of findOptionProblems(options, OPTIONS, "startCluster")) {
-    if (!ran && !(isForeign && allowsUnknownOptions(path))) throw new TypeError(text);
+  for (const { text, path, isForeign, isTolerated } of findOptionProblems(options, OPTIONS, "startCluster")) {
+    if (!isTolerated && !(isForeign && allowsUnknownOptions(path))) throw new TypeError(text);
     process.emitWarning(text);
   }
-  for (const name of unimplementedPlugins(options.admission?.enable ?? [])) process.emitWarning(`admission.enable: mockube has no plugin ${name}, so it does nothing`);
+  for (const name of unimplementedPlugins(options.admission?.enable ?? []))
+    process.emitWarning(`admission.enable: mockube has no plugin ${name}, so it does nothing`);
   const none = Object.entries(options).filter(([name, value]) => {
-    const { treatAsUnset: asNone = false, isValid: fits = anyValue } = OPTIONS[name as keyof ClusterOptions] ?? {};
-    return value !== undefined && (isUnset(name, value) || (asNone && !fits(value)));
+    const { treatAsUnset = false, isValid = anyValue } = OPTIONS[name as keyof ClusterOptions] ?? {};
+    return value !== undefined && (isUnset(name, value) || (treatAsUnset && !isValid(value)));
   });
   return none.length === 0 ? options : { ...options, ...Object.fromEntries(none.map(([name]) => [name, undefined])) };
 }

@@ -149,11 +149,11 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       programs: options.programs,
       shortestStopMs: options.shortestStopMs ?? 0,
       reach: ports.of,
-      async awake(uid) {
+      async waitForComponents(uid) {
         const pod = podWith(uid);
         if (pod) await tokens.prepare(pod);
       },
-      calm: async () => {},
+      waitForQuiet: async () => {},
       isElsewhere: (of, name) => (of === "pod" ? podWith(name) : all.informer<Node>(NODES).get("", name)) !== undefined,
     });
     shutdown.add(() => pods.stop());
@@ -205,7 +205,8 @@ const BY_UID = "nodes/uid";
 const LONGEST_RETRY_MS = 10_000;
 
 /** The addresses of Services. The API server has the first one; how many follow is not published everywhere. */
-const serviceNetwork = (service: WithObjectMeta<core.Service> | undefined): string => `${(service?.spec?.clusterIP ?? "10.96.0.1").replace(/\.\d+\.\d+$/, ".0.0")}/16`;
+const serviceNetwork = (service: WithObjectMeta<core.Service> | undefined): string =>
+  `${(service?.spec?.clusterIP ?? "10.96.0.1").replace(/\.\d+\.\d+$/, ".0.0")}/16`;
 
 /** The address from which this machine connects to the API server. */
 async function localAddress(server: ReturnType<typeof createTransport>): Promise<string> {

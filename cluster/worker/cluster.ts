@@ -49,11 +49,11 @@ export function createThreadClusterProxy(
   };
   // biome-ignore lint/suspicious/noExplicitAny: the types are those of the cluster there
   const remoteMethod = (operation: string): any =>
-    function call(...given: unknown[]): unknown {
-      return thread.call(captureCallSite(call), id, operation, ...given);
+    function call(...args: unknown[]): unknown {
+      return thread.call(captureCallSite(call), id, operation, ...args);
     };
-  const now = <T>(operation: string, ...given: unknown[]): T => thread.callSync(captureCallSite(now), id, operation, ...given);
-  const ask = <T>(operation: string, ...given: unknown[]): Promise<T> => thread.call(captureCallSite(ask), id, operation, ...given);
+  const now = <T>(operation: string, ...args: unknown[]): T => thread.callSync(captureCallSite(now), id, operation, ...args);
+  const ask = <T>(operation: string, ...args: unknown[]): Promise<T> => thread.call(captureCallSite(ask), id, operation, ...args);
 
   let stopping: Promise<void> | undefined;
   async function* follow(object: unknown, options: unknown): AsyncGenerator<string, undefined> {
@@ -139,8 +139,8 @@ export function createThreadClusterProxy(
       dropped: { get: () => now("droppedRequests") },
     }),
     settle: remoteMethod("settle"),
-    async fork(...given: unknown[]) {
-      assertNoOptions("fork", given);
+    async fork(...args: unknown[]) {
+      assertNoOptions("fork", args);
       if (stopping) throw clusterStoppedError();
       const fork = ask<ClusterDescription>("fork").then((made) => createThreadClusterProxy(thread, made, () => forks.delete(fork)));
       forks.add(fork);

@@ -33,13 +33,13 @@ interface HostedCluster {
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: the types of the other side are those of the cluster
-type ThreadOperation = (own: HostedCluster, ...given: any[]) => unknown;
+type ThreadOperation = (own: HostedCluster, ...args: any[]) => unknown;
 
 const FORWARDED_METHODS = ["apply", "wait", "get", "list", "logs", "exec", "events", "why", "settle", "requests"] as const;
 
 export function serveClusters({ port, now, signal }: ThreadPorts): void {
   const clusters = new Map<number, HostedCluster>();
-  const pendingCallbacks = new Map<number, (judgement: CallbackResult) => void>();
+  const pendingCallbacks = new Map<number, (result: CallbackResult) => void>();
   let last = 0;
 
   const host = (cluster: Cluster): ClusterDescription => {
@@ -54,7 +54,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
   };
   const operations: Readonly<Record<string, ThreadOperation>> = {
     ...Object.fromEntries(
-      FORWARDED_METHODS.map((name): [string, ThreadOperation] => [name, ({ cluster }, ...given) => Reflect.apply(cluster[name], undefined, given)]),
+      FORWARDED_METHODS.map((name): [string, ThreadOperation] => [name, ({ cluster }, ...args) => Reflect.apply(cluster[name], undefined, args)]),
     ),
     // without the path of its file, which the main thread writes because this thread's files are removed with it
     user({ cluster }, options: UserOptions) {
@@ -94,24 +94,24 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
   };
 
   /** Stands for a function in the main thread, because functions cannot be sent here. */
-  const createCallbackProxy = (judge: number) => (object: unknown) =>
+  const createCallbackProxy = (callbackId: number) => (object: unknown) =>
     new Promise<boolean>((resolve, reject) => {
       const id = ++last;
-      pendingCallbacks.set(id, ({ holds = false, threw }) => (threw ? reject(new Error("the function threw")) : resolve(holds)));
-      port.postMessage({ judge, case: id, object: JSON.stringify(object) } satisfies CallbackRequest);
+      pendingCallbacks.set(id, ({ satisfied = false, threw }) => (threw ? reject(new Error("the function threw")) : resolve(satisfied)));
+      port.postMessage({ callbackId, invocationId: id, object: JSON.stringify(object) } satisfies CallbackRequest);
     });
-  const perform = ({ cluster, operation, given }: ThreadCall): unknown => {
-    if (operation === "start") return startCluster(given[0] as ClusterOptions).then(host);
+  const perform = ({ cluster, operation, args }: ThreadCall): unknown => {
+    if (operation === "start") return startCluster(args[0] as ClusterOptions).then(host);
     const own = clusters.get(cluster);
     if (!own) throw new Error("this cluster has stopped");
-    return operations[operation](own, ...given.map((one) => (isCallbackHandle(one) ? createCallbackProxy(one.judge) : one)));
+    return operations[operation](own, ...args.map((one) => (isCallbackHandle(one) ? createCallbackProxy(one.callbackId) : one)));
   };
   const answer = (id: number, value: unknown): ThreadReply => ({ id, value: JSON.stringify(value) });
 
   port.on("message", (message: ThreadCall | CallbackResult) => {
     if (!("operation" in message)) {
-      pendingCallbacks.get(message.case)?.(message);
-      pendingCallbacks.delete(message.case);
+      pendingCallbacks.get(message.invocationId)?.(message);
+      pendingCallbacks.delete(message.invocationId);
       return;
     }
     const { id } = message;

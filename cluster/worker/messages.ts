@@ -22,17 +22,17 @@ export interface ThreadCall {
   readonly id: number;
   readonly cluster: number;
   readonly operation: string;
-  /** The arguments, as values that can be cloned; a function is replaced by a `Judge`. */
-  readonly given: readonly unknown[];
+  /** The arguments, as values that can be cloned; a function is replaced by a `CallbackHandle`. */
+  readonly args: readonly unknown[];
   /** The main thread is blocked until it has the answer. */
   readonly now?: true;
 }
 
 /** Stands for a function of the caller that checks objects. */
 export interface CallbackHandle {
-  readonly judge: number;
+  readonly callbackId: number;
 }
-export const isCallbackHandle = (given: unknown): given is CallbackHandle => typeof given === "object" && given !== null && "judge" in given;
+export const isCallbackHandle = (value: unknown): value is CallbackHandle => typeof value === "object" && value !== null && "callbackId" in value;
 
 export interface ThreadReply {
   readonly id: number;
@@ -43,14 +43,14 @@ export interface ThreadReply {
 
 /** Asks the main thread to call such a function with an object. */
 export interface CallbackRequest extends CallbackHandle {
-  readonly case: number;
+  readonly invocationId: number;
   readonly object: string;
 }
 
 /** The result of the function. */
 export interface CallbackResult {
-  readonly case: number;
-  readonly holds?: boolean;
+  readonly invocationId: number;
+  readonly satisfied?: boolean;
   /** The function threw an error, which the main thread keeps. */
   readonly threw?: true;
 }

@@ -27,7 +27,7 @@ interface OutstandingCall {
 }
 
 interface RegisteredCallback extends CallbackHandle {
-  readonly holds: (object: unknown) => unknown;
+  readonly callback: (object: unknown) => unknown;
   threw?: { readonly error: unknown };
 }
 
@@ -37,8 +37,8 @@ export class WorkerThread {
   readonly #worker: Worker;
   readonly #port: MessagePort;
   readonly #now: MessagePort;
-  readonly #asked = new Map<number, OutstandingCall>();
-  readonly #judging = new Map<number, RegisteredCallback>();
+  readonly #pendingCalls = new Map<number, OutstandingCall>();
+  readonly #callbacks = new Map<number, RegisteredCallback>();
   readonly #ended: Promise<void>;
   #last = 0;
   #why: string | undefined;
@@ -58,14 +58,14 @@ export class WorkerThread {
       // a worker thread is not told when its process ends, so its temporary folders are inside one that the main thread removes
       env: { ...process.env, NODE_OPTIONS: "", TMPDIR: this.#folder, TEMP: this.#folder, TMP: this.#folder },
     });
-    this.#port.on("message", (message: ThreadReply | CallbackRequest) => ("case" in message ? void this.#judge(message) : this.#settle(message)));
+    this.#port.on("message", (message: ThreadReply | CallbackRequest) => ("invocationId" in message ? void this.#runCallback(message) : this.#settle(message)));
     this.#worker.on("error", (error) => {
       this.#why = error instanceof Error ? error.message : String(error);
     });
     this.#ended = new Promise((resolve) => {
       this.#worker.once("exit", () => {
         Atomics.store(this.#signal, ENDED, 1);
-        for (const id of [...this.#asked.keys()]) this.#settle({ id, error: { name: "Error", message: this.#obituary() } });
+        for (const id of [...this.#pendingCalls.keys()]) this.#settle({ id, error: { name: "Error", message: this.#exitMessage() } });
         void removeFolder(this.#folder).then(resolve, resolve);
       });
     });
@@ -78,72 +78,72 @@ export class WorkerThread {
     return this.#signal[ENDED] !== 0;
   }
 
-  #obituary(): string {
+  #exitMessage(): string {
     return `the thread of this cluster has ended${this.#why ? `: ${this.#why}` : ""}`;
   }
 
-  #question(cluster: number, operation: string, given: readonly unknown[], functions: RegisteredCallback[]): ThreadCall {
-    const clones = given.map((one) => {
+  #createCall(cluster: number, operation: string, args: readonly unknown[], functions: RegisteredCallback[]): ThreadCall {
+    const clones = args.map((one) => {
       if (typeof one !== "function") return one;
-      const judging: RegisteredCallback = { judge: ++this.#last, holds: one as RegisteredCallback["holds"] };
-      functions.push(judging);
-      this.#judging.set(judging.judge, judging);
-      return { judge: judging.judge } satisfies CallbackHandle;
+      const registered: RegisteredCallback = { callbackId: ++this.#last, callback: one as RegisteredCallback["callback"] };
+      functions.push(registered);
+      this.#callbacks.set(registered.callbackId, registered);
+      return { callbackId: registered.callbackId } satisfies CallbackHandle;
     });
-    return { id: ++this.#last, cluster, operation, given: clones };
+    return { id: ++this.#last, cluster, operation, args: clones };
   }
 
-  /** Sends a question, and resolves to the answer. `caller`: has the stack for errors. */
-  call<T>(caller: Error, cluster: number, operation: string, ...given: readonly unknown[]): Promise<T> {
+  /** Sends a call to the thread and resolves to its result. `caller`: has the stack for errors. */
+  call<T>(caller: Error, cluster: number, operation: string, ...args: readonly unknown[]): Promise<T> {
     return new Promise<unknown>((resolve, reject) => {
-      if (this.hasEnded) throw deserializeError({ name: "Error", message: this.#obituary() }, caller);
+      if (this.hasEnded) throw deserializeError({ name: "Error", message: this.#exitMessage() }, caller);
       const functions: RegisteredCallback[] = [];
-      const question = this.#question(cluster, operation, given, functions);
-      this.#port.postMessage(question);
-      this.#asked.set(question.id, { caller, functions, resolve, reject });
+      const request = this.#createCall(cluster, operation, args, functions);
+      this.#port.postMessage(request);
+      this.#pendingCalls.set(request.id, { caller, functions, resolve, reject });
       this.#port.ref();
     }) as Promise<T>;
   }
 
-  /** Sends a question, and blocks until the answer is there. */
-  callSync<T>(caller: Error, cluster: number, operation: string, ...given: readonly unknown[]): T {
-    const question = this.#question(cluster, operation, given, []);
+  /** Sends a call to the thread and blocks until the result arrives. */
+  callSync<T>(caller: Error, cluster: number, operation: string, ...args: readonly unknown[]): T {
+    const request = this.#createCall(cluster, operation, args, []);
     Atomics.store(this.#signal, ANSWERED, 0);
     if (!this.hasEnded) {
-      this.#port.postMessage({ ...question, now: true } satisfies ThreadCall);
+      this.#port.postMessage({ ...request, now: true } satisfies ThreadCall);
       Atomics.wait(this.#signal, ANSWERED, 0, SYNC_CALL_TIMEOUT_MS);
     }
     for (let got = receiveMessageOnPort(this.#now); got; got = receiveMessageOnPort(this.#now)) {
       const { id, value, error } = got.message as ThreadReply;
-      if (id !== question.id) continue;
+      if (id !== request.id) continue;
       if (error) throw deserializeError(error, caller);
       return (value === undefined ? undefined : JSON.parse(value)) as T;
     }
-    throw deserializeError({ name: "Error", message: this.hasEnded ? this.#obituary() : "the thread of this cluster does not answer" }, caller);
+    throw deserializeError({ name: "Error", message: this.hasEnded ? this.#exitMessage() : "the thread of this cluster does not answer" }, caller);
   }
 
   #settle({ id, value, error }: ThreadReply): void {
-    const asked = this.#asked.get(id);
-    this.#asked.delete(id);
-    if (this.#asked.size === 0) this.#port.unref();
-    if (!asked) return;
-    const { caller, functions, resolve, reject } = asked;
-    for (const { judge } of functions) this.#judging.delete(judge);
+    const pending = this.#pendingCalls.get(id);
+    this.#pendingCalls.delete(id);
+    if (this.#pendingCalls.size === 0) this.#port.unref();
+    if (!pending) return;
+    const { caller, functions, resolve, reject } = pending;
+    for (const { callbackId } of functions) this.#callbacks.delete(callbackId);
     const threw = functions.find((one) => one.threw)?.threw;
     if (!error) resolve(value === undefined ? undefined : JSON.parse(value));
     else reject(threw ? threw.error : deserializeError(error, caller));
   }
 
-  async #judge({ judge, case: id, object }: CallbackRequest): Promise<void> {
-    const judging = this.#judging.get(judge);
-    let judgement: CallbackResult = { case: id };
+  async #runCallback({ callbackId, invocationId: id, object }: CallbackRequest): Promise<void> {
+    const registered = this.#callbacks.get(callbackId);
+    let result: CallbackResult = { invocationId: id };
     try {
-      judgement = { case: id, holds: Boolean(await judging?.holds(JSON.parse(object))) };
+      result = { invocationId: id, satisfied: Boolean(await registered?.callback(JSON.parse(object))) };
     } catch (error) {
-      judgement = { case: id, threw: true };
-      if (judging) judging.threw = { error };
+      result = { invocationId: id, threw: true };
+      if (registered) registered.threw = { error };
     }
-    this.#port.postMessage(judgement);
+    this.#port.postMessage(result);
   }
 
   retain(): void {

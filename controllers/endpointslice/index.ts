@@ -1,7 +1,14 @@
 import type { Informer } from "../../client/client.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { watchServicesAndPods } from "../runtime/endpoints/handlers.js";
-import { ENDPOINT_WEIGHT, ENDPOINTS_BATCH_PERIOD_MS, MIN_ENDPOINTS_TO_BATCH, hasManagedEndpoints, podsForService, TriggerTimeTracker } from "../runtime/endpoints/pods.js";
+import {
+  ENDPOINT_WEIGHT,
+  ENDPOINTS_BATCH_PERIOD_MS,
+  MIN_ENDPOINTS_TO_BATCH,
+  hasManagedEndpoints,
+  podsForService,
+  TriggerTimeTracker,
+} from "../runtime/endpoints/pods.js";
 import { isNamespaceTerminating, isNotFound, ignoreErrors } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { Controller } from "../../client/component/types.js";
@@ -61,7 +68,7 @@ export const endpointSliceController: Controller = {
       const selected = podsForService(pods, service);
       const existing = slices.byIndex(SERVICE_INDEX, key).filter((s) => !s.metadata.deletionTimestamp);
       const time = times.next(key, service, selected);
-      const hints = hinted.get(key) ?? new HintState(ctx.goesOn && hasHintsByTopology(service, existing));
+      const hints = hinted.get(key) ?? new HintState(ctx.isResumed && hasHintsByTopology(service, existing));
       const plan = planSlices({ service, pods: selected, node: (name) => nodes.get("", name), existing, shares: zones.shares, hints });
       const create = service.metadata.deletionTimestamp ? [] : plan.create;
       try {

@@ -51,7 +51,7 @@ export const nodeLifecycleController: Controller = {
     const look = (node: KubeObject): void => {
       if (missingEviction(node) || taintsFor(node, "", false)) queue.add(node.metadata.name ?? "");
     };
-    let wereKnown = ctx.goesOn;
+    let wereKnown = ctx.isResumed;
     const stop = nodes.handle({
       add: (node) => {
         const name = node.metadata.name ?? "";

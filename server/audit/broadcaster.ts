@@ -2,13 +2,16 @@ import { LEVELS, type AuditLevel } from "./policy.js";
 import { type AuditRequest, AuditRecorder, type AuditSink } from "./recorder.js";
 
 /** The functions with which a request reports to the audit log. */
-export type RequestAudit = Pick<AuditRecorder, "by" | "as" | "authorized" | "annotate" | "brings" | "answers" | "started" | "ended" | "wants">;
+export type RequestAudit = Pick<
+  AuditRecorder,
+  "authenticated" | "impersonating" | "authorized" | "annotate" | "logRequestObject" | "logResponseObject" | "started" | "ended" | "wants"
+>;
 
 /** The current receivers of audit events, each with its own policy. Without receivers, nothing is recorded. */
 export class AuditBroadcaster {
   private readonly sinks = new Set<AuditSink>();
 
-  /** `parent`: another audience that hears all events of this one. */
+  /** `parent`: another broadcaster that receives all events of this one. */
   constructor(private readonly parent?: AuditBroadcaster) {}
 
   get isEmpty(): boolean {
@@ -34,12 +37,12 @@ function combineRecorders(all: readonly RequestAudit[]): RequestAudit {
   };
   return {
     wants: LEVELS[Math.max(...all.map((one) => LEVELS.indexOf(one.wants)))] as AuditLevel,
-    by: (user) => each((one) => one.by(user)),
-    as: (user, constraint) => each((one) => one.as(user, constraint)),
+    authenticated: (user) => each((one) => one.authenticated(user)),
+    impersonating: (user, constraint) => each((one) => one.impersonating(user, constraint)),
     authorized: (allowed, reason) => each((one) => one.authorized(allowed, reason)),
     annotate: (key, value, level) => each((one) => one.annotate(key, value, level)),
-    brings: (metadata, text) => each((one) => one.brings(metadata, text)),
-    answers: (status, text) => each((one) => one.answers(status, text)),
+    logRequestObject: (metadata, text) => each((one) => one.logRequestObject(metadata, text)),
+    logResponseObject: (status, text) => each((one) => one.logResponseObject(status, text)),
     started: (code) => each((one) => one.started(code)),
     ended: () => each((one) => one.ended()),
   };

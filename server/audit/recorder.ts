@@ -23,7 +23,7 @@ export interface AuditRequest {
   readonly sourceIPs: readonly string[];
   readonly userAgent: string;
   /** The attributes and the API version of the request; without a user when it was refused before authentication. */
-  about(user: UserInfo | undefined): { readonly attributes: AuditAttributes; readonly version: string };
+  getAttributes(user: UserInfo | undefined): { readonly attributes: AuditAttributes; readonly version: string };
 }
 
 const LONG_RUNNING_VERBS = new Set(["watch", "proxy"]);
@@ -57,14 +57,14 @@ export class AuditRecorder implements AuditRecord {
   }
 
   /** The user is authenticated. */
-  by(user: UserInfo): void {
+  authenticated(user: UserInfo): void {
     this.evaluatePolicy(user);
     this.known = user;
     this.emit("RequestReceived", this.received);
   }
 
   /** The user impersonates another one. */
-  as(user: UserInfo, constraint: string): void {
+  impersonating(user: UserInfo, constraint: string): void {
     this.impersonated = { user, constraint };
   }
 
@@ -79,7 +79,10 @@ export class AuditRecorder implements AuditRecord {
   }
 
   /** The decoded object in the request's body. Its metadata fills in what the path leaves open; `text` is called only if the level includes the object. */
-  brings(metadata: { readonly [key in "namespace" | "name" | "uid" | "resourceVersion"]?: string } | undefined, text: () => string | undefined): void {
+  logRequestObject(
+    metadata: { readonly [key in "namespace" | "name" | "uid" | "resourceVersion"]?: string } | undefined,
+    text: () => string | undefined,
+  ): void {
     if (this.state === "ended") return;
     const ref = this.objectRef;
     if (ref && metadata) {
@@ -91,7 +94,7 @@ export class AuditRecorder implements AuditRecord {
   }
 
   /** The answer is an API object. If it is a Status, its short fields are recorded at every level. */
-  answers(status: Status | undefined, text: () => string): void {
+  logResponseObject(status: Status | undefined, text: () => string): void {
     if (this.state === "ended") return;
     if (status) {
       const { status: result, message, reason, details, code } = status;
@@ -122,7 +125,7 @@ export class AuditRecorder implements AuditRecord {
   }
 
   private evaluatePolicy(user: UserInfo | undefined): RequestAuditConfig {
-    const { attributes, version } = this.auditRequest.about(user);
+    const { attributes, version } = this.auditRequest.getAttributes(user);
     this.verb = attributes.verb;
     if (!("path" in attributes)) {
       const { resource, namespace, name, group, subresource } = attributes as ResourceAttributes;

@@ -1,6 +1,6 @@
 /** One fault: what it matches, its effect, and how often it hits. */
-export interface FaultRule<Asked, Effect> {
-  matches(asked: Asked): boolean;
+export interface FaultRule<Target, Effect> {
+  matches(target: Target): boolean;
   readonly effect: Effect;
   /** The fault ends after this many hits. Default: when it is removed. */
   readonly times?: number;
@@ -23,9 +23,9 @@ export interface HitCount {
   readonly hits: number;
 }
 
-interface FaultEntry<Asked, Effect> extends HitCount {
+interface FaultEntry<Target, Effect> extends HitCount {
   readonly id: string;
-  readonly rule: FaultRule<Asked, Effect>;
+  readonly rule: FaultRule<Target, Effect>;
   seen: number;
   hits: number;
 }
@@ -33,8 +33,8 @@ interface FaultEntry<Asked, Effect> extends HitCount {
 const isExhausted = ({ hits, rule: { times } }: FaultEntry<never, unknown>): boolean => times !== undefined && hits >= times;
 
 /** The faults of one cluster, in the order in which they were added. The first match wins. */
-export class Faults<Asked, Effect> {
-  private readonly entries = new Map<string, FaultEntry<Asked, Effect>>();
+export class Faults<Target, Effect> {
+  private readonly entries = new Map<string, FaultEntry<Target, Effect>>();
   /** The number of faults that can still hit. */
   private active = 0;
 
@@ -51,7 +51,7 @@ export class Faults<Asked, Effect> {
   }
 
   /** Returns its count. */
-  add(id: string, rule: FaultRule<Asked, Effect>): HitCount {
+  add(id: string, rule: FaultRule<Target, Effect>): HitCount {
     const entry = { id, rule, seen: 0, hits: 0 };
     this.entries.set(id, entry);
     this.active++;
@@ -66,9 +66,9 @@ export class Faults<Asked, Effect> {
   }
 
   /** The fault that hits. `only`: considers only the fault with this name. */
-  choose(asked: Asked, only?: string): FaultHit<Effect> | undefined {
+  choose(target: Target, only?: string): FaultHit<Effect> | undefined {
     for (const entry of this.entries.values()) {
-      if ((only === undefined || only === entry.id) && this.hit(entry, asked)) {
+      if ((only === undefined || only === entry.id) && this.hit(entry, target)) {
         this.count(entry, 1);
         return { id: entry.id, effect: entry.rule.effect, giveBack: () => this.count(entry, -1) };
       }
@@ -76,16 +76,16 @@ export class Faults<Asked, Effect> {
     return undefined;
   }
 
-  private count(entry: FaultEntry<Asked, Effect>, by: 1 | -1): void {
+  private count(entry: FaultEntry<Target, Effect>, by: 1 | -1): void {
     const was = isExhausted(entry);
     entry.hits += by;
     // a fault that was removed in the meantime no longer counts
     if (was !== isExhausted(entry) && this.entries.get(entry.id) === entry) this.active += was ? 1 : -1;
   }
 
-  private hit(entry: FaultEntry<Asked, Effect>, asked: Asked): boolean {
+  private hit(entry: FaultEntry<Target, Effect>, target: Target): boolean {
     const { skip = 0, chance = 1 } = entry.rule;
-    if (isExhausted(entry) || !entry.rule.matches(asked)) return false;
+    if (isExhausted(entry) || !entry.rule.matches(target)) return false;
     if (entry.seen < skip) {
       entry.seen++;
       return false;

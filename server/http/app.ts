@@ -1,4 +1,4 @@
-import { type IncomingMessage, METHODS as KNOWN_TO_NODE } from "node:http";
+import { type IncomingMessage, METHODS as NODE_METHODS } from "node:http";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest, type FastifyServerOptions } from "fastify";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { parseDuration } from "../../api/kinds/time.js";
@@ -46,39 +46,39 @@ export interface AppOptions {
   readonly services: Services;
   readonly clock: StreamClock;
   readonly authenticator: Authenticator;
-  /** Knows the APIs of other servers. */
+  /** Proxies requests to aggregated API servers. */
   readonly aggregator: Aggregator;
-  /** Which requests go first when too many wait; absent: all. */
+  /** API Priority and Fairness. Without it, requests are never queued. */
   readonly flows?: FlowControl;
   /** Records requests in the audit log; absent: there is none. */
   readonly audit?: Pick<AuditBroadcaster, "isEmpty" | "record">;
   /** Counts requests, for /metrics. */
-  readonly counts?: Pick<ServerMetrics, "admitting" | "requests">;
-  /** Documents outside the resources: version, health, discovery, OpenAPI. */
+  readonly serverMetrics?: Pick<ServerMetrics, "instrumentAuthorizer" | "requests">;
+  /** Serves the non-resource paths: version, health, discovery and OpenAPI. */
   readonly nonResource: NonResourceHandler;
-  /** Those who run pods. Without them, requests for logs and for what runs in a pod are refused. */
+  /** Serves logs, exec, attach and port-forward. Without it, these requests are rejected. */
   readonly pods?: StreamingRuntime;
-  /** Serve long requests; absent: this server does. */
+  /** Threads that serve expensive writes. Without them, this thread does. */
   readonly replicas?: ReplicaPool;
-  /** Faults that hit requests on purpose. */
+  /** Injected faults. */
   readonly faults?: RequestFaults;
-  /** Key and certificate for TLS; absent in tests that speak to the app directly. */
+  /** The TLS key and certificate. Absent in tests that call the app directly. */
   readonly tls?: TlsOptions;
-  /** Hears of errors that are ours: every one is a bug. */
+  /** Called for unexpected errors, each of which is a bug. */
   onInternalError?(error: unknown, request: FastifyRequest): void;
 }
 
 export const HTTP_SERVER_OPTIONS = { maxHeaderSize: MAX_REQUEST_HEADER_BYTES };
 export const KEEP_ALIVE_MS = 180_000;
 const NO_QUERY = {};
-/** The one route has no schema. Fastify loads what would compile schemas where it is not told of something else. */
+/** The route has no schema. Without this replacement, Fastify would load its schema compilers anyway. */
 const noSchemas = (): never => {
   throw new Error("a route has a schema, and nothing that compiles it");
 };
 const RESOURCE_METHODS: readonly string[] = ["GET", "POST", "PUT", "PATCH", "DELETE"];
 const METHODS: readonly string[] = [...RESOURCE_METHODS, "HEAD", "OPTIONS"];
 
-/** An API server, as its requests need it. */
+/** The state that all requests to one API server share. */
 export interface ServerContext {
   readonly options: AppOptions;
   readonly server: DispatchServices;
@@ -90,15 +90,15 @@ export function createServerContext(options: AppOptions): ServerContext {
   const streams = new Set<() => void>();
   return {
     options,
-    server: { services: options.services, clock: options.clock, streams, pods: options.pods, faults: options.faults, counts: options.counts?.requests },
-    authorizeRequest: options.counts?.admitting(createRequestAuthorizer(options)) ?? createRequestAuthorizer(options),
+    server: { services: options.services, clock: options.clock, streams, pods: options.pods, faults: options.faults, counts: options.serverMetrics?.requests },
+    authorizeRequest: options.serverMetrics?.instrumentAuthorizer(createRequestAuthorizer(options)) ?? createRequestAuthorizer(options),
     closeStreams: () => {
       for (const stop of streams) stop();
     },
   };
 }
 
-/** An API server with a server of its own on the wire. */
+/** Creates an API server with its own HTTP or HTTPS server. */
 export function createApp(options: AppOptions): FastifyInstance & { closeStreams(): void } {
   const context = createServerContext(options);
   const { tls } = options;
@@ -110,10 +110,11 @@ export function createApp(options: AppOptions): FastifyInstance & { closeStreams
 }
 
 /**
- * The Fastify app: one route for everything, because the paths of an API server are data (kinds come and go) and not code. `at`: which API server is asked.
- * Lifecycle of a request: authentication → impersonation → authorization → body → dispatch → answer; every error ends in `sendError`.
+ * Creates the Fastify app. One route handles everything, because the API's paths change at runtime as kinds come and
+ * go. `getContext` selects the API server for a request. A request passes through authentication, impersonation, flow
+ * control, authorization, reading the body, and dispatch. Every error ends in `sendError`.
  */
-export function createRoutes(at: (request: IncomingMessage) => ServerContext, serverOptions: { https: object } | { http: object }): FastifyInstance {
+export function createRoutes(getContext: (request: IncomingMessage) => ServerContext, serverOptions: { https: object } | { http: object }): FastifyInstance {
   const settings: FastifyServerOptions & { https?: object; http?: object } = {
     exposeHeadRoutes: false,
     logger: false,
@@ -123,7 +124,7 @@ export function createRoutes(at: (request: IncomingMessage) => ServerContext, se
     routerOptions: {
       // queries are read by parseQuery
       querystringParser: () => NO_QUERY,
-      // what net/http says to a path with a bad escape, before any handler sees it
+      // the response of Go's net/http to a path with an invalid escape
       onBadUrl: (_path, _request, response) => {
         response.writeHead(400, { "content-type": "text/plain; charset=utf-8", connection: "close" }).end("400 Bad Request");
       },
@@ -133,15 +134,15 @@ export function createRoutes(at: (request: IncomingMessage) => ServerContext, se
   };
   const app = Fastify(settings) as FastifyInstance;
   app.decorateRequest("audit", undefined);
-  app.decorateRequest("visit", undefined);
-  for (const method of app.supportedMethods) if (KNOWN_TO_NODE.includes(method)) app.addHttpMethod(method, { hasBody: false, overrideExisting: true });
-  const handler = (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => handleRequest(at(request.raw), request, reply);
+  app.decorateRequest("flowControl", undefined);
+  for (const method of app.supportedMethods) if (NODE_METHODS.includes(method)) app.addHttpMethod(method, { hasBody: false, overrideExisting: true });
+  const handler = (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> => handleRequest(getContext(request.raw), request, reply);
   app.route({ method: [...METHODS], url: "/*", handler });
   // methods that Fastify does not route at all
   app.setNotFoundHandler(handler);
   app.setErrorHandler(async (error, request, reply) => {
-    request.visit?.releaseSeat();
-    await sendError(at(request.raw).options, error, request, reply);
+    request.flowControl?.releaseSeat();
+    await sendError(getContext(request.raw).options, error, request, reply);
   });
   return app;
 }
@@ -151,26 +152,26 @@ async function handleRequest(context: ServerContext, request: FastifyRequest, re
   reply.header("audit-id", id).header("cache-control", "no-cache, private");
   const { audit } = context.options;
   if (audit?.isEmpty === false) request.audit = startAudit(audit, id, request, reply);
-  // HTTP/1.1 keeps connections anyway, and Go says nothing of it; one that was to be upgraded is closed
+  // Go sends no Connection header, as keep-alive is the default; a connection that asked for an upgrade is closed
   if (!getUpgradeConnection(request.raw)) reply.raw.removeHeader("connection");
   const authorizedRequest = await authenticateAndAuthorize(context, request, reply);
-  // a client that leaves before its body has come needs no seat any more
-  if (request.visit) reply.raw.once("close", () => request.visit?.releaseSeat());
-  // A body is read when its client may send it: upstream's filters stand before the handler, too. What goes on to a program may be of any size, and is read at
-  // the program's pace.
+  // release the seat if the client disconnects before its body has arrived
+  if (request.flowControl) reply.raw.once("close", () => request.flowControl?.releaseSeat());
+  // As upstream, the body is read only after authorization. A proxied body may be of any size, so it is streamed
+  // instead.
   if (hasBody(request) && !isProxied(authorizedRequest.parsed)) {
     const body = await receiveBody(request.raw, reply);
     if (needsMeasuring(body.length)) await loadSizeMeasurer();
     request.body = body;
   }
   await routeRequest(context, authorizedRequest, request, reply);
-  request.visit?.releaseSeat();
+  request.flowControl?.releaseSeat();
   return reply;
 }
 
 const isProxied = (parsed: ParsedPath): boolean => parsed.type === "resource" && parsed.path.subresource === "proxy";
 
-/** Admits a request, and returns its user or the impersonated one. Throws 403 or 429. */
+/** Applies impersonation, flow control and authorization, and returns the effective user. Throws 403 or 429. */
 export type RequestAuthorizer = (requestor: UserInfo, apiRequest: ApiRequest) => MaybePromise<UserInfo>;
 
 function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions): RequestAuthorizer {
@@ -178,15 +179,15 @@ function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions
   return (requestor, apiRequest) => {
     const { request, pathname, parsed, query } = apiRequest;
     const impersonated = hasImpersonationHeaders(request.headers) ? parseImpersonatedUser(request.raw.rawHeaders) : undefined;
-    let known: AuthorizationAttributes | undefined;
+    let cached: AuthorizationAttributes | undefined;
     const getAttributes = (): AuthorizationAttributes => {
-      known ??= getAuthorizerAttributes(requestor, request.method, pathname, parsed, query);
-      return known;
+      cached ??= getAuthorizerAttributes(requestor, request.method, pathname, parsed, query);
+      return cached;
     };
     const { user, constraint } = impersonated ? impersonate(getAttributes(), impersonated) : { user: requestor, constraint: undefined };
-    if (constraint !== undefined) request.audit?.as(user, constraint);
+    if (constraint !== undefined) request.audit?.impersonating(user, constraint);
     const authorize = (): UserInfo => {
-      // most requests need no attributes, as their user may do everything
+      // most requests come from privileged users and need no attributes
       if (isPrivileged(user)) {
         request.audit?.authorized(true, "");
         return user;
@@ -202,7 +203,10 @@ function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions
   };
 }
 
-/** The `timeout` of a request that ends by itself must be a duration. Source: endpoints/filters WithRequestDeadline, which stands before authentication. */
+/**
+ * Rejects an invalid `timeout`, except for long-running requests. Source: endpoints/filters WithRequestDeadline, which
+ * runs before authentication.
+ */
 function checkTimeout(query: URLSearchParams, parsed: ParsedPath): void {
   const timeout = query.get("timeout");
   if (!timeout) return;
@@ -221,33 +225,42 @@ interface AuthorizedRequest {
   readonly parsed: ParsedPath;
 }
 
-/** Who asks, and for what. Throws 400, 401, 403 or 429. */
-async function authenticateAndAuthorize({ options: { authenticator }, authorizeRequest }: ServerContext, request: FastifyRequest, reply: FastifyReply): Promise<AuthorizedRequest> {
-  const at = request.url.indexOf("?");
-  const pathname = at < 0 ? request.url : request.url.slice(0, at);
-  const query = parseQuery(at < 0 ? "" : request.url.slice(at + 1));
+/** Parses the URL, then authenticates and authorizes the request. Throws 400, 401, 403 or 429. */
+async function authenticateAndAuthorize(
+  { options: { authenticator }, authorizeRequest }: ServerContext,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): Promise<AuthorizedRequest> {
+  const queryStart = request.url.indexOf("?");
+  const pathname = queryStart < 0 ? request.url : request.url.slice(0, queryStart);
+  const query = parseQuery(queryStart < 0 ? "" : request.url.slice(queryStart + 1));
   const parsed = parsePath(pathname);
   checkTimeout(query, parsed);
   const { audit, raw } = request;
-  const known = authenticator.request(audit ? { headers: raw.headers, socket: raw.socket, note: (key, value) => audit.annotate(key, value) } : raw);
-  const requestor = known instanceof Promise ? await known : known;
+  const authenticated = authenticator.request(audit ? { headers: raw.headers, socket: raw.socket, note: (key, value) => audit.annotate(key, value) } : raw);
+  const requestor = authenticated instanceof Promise ? await authenticated : authenticated;
   if (!requestor) throw unauthorized();
-  request.audit?.by(requestor);
+  request.audit?.authenticated(requestor);
   const authorizedUser = authorizeRequest(requestor, { request, reply, pathname, parsed, query });
   return { user: authorizedUser instanceof Promise ? await authorizedUser : authorizedUser, pathname, query, parsed };
 }
 
-async function routeRequest(context: ServerContext, { user, pathname, query, parsed }: AuthorizedRequest, request: FastifyRequest, reply: FastifyReply): Promise<void> {
+async function routeRequest(
+  context: ServerContext,
+  { user, pathname, query, parsed }: AuthorizedRequest,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): Promise<void> {
   const { options } = context;
-  const { visit } = request;
-  const server = visit ? { ...context.server, services: { ...context.server.services, outside: visit.outside } } : context.server;
+  const { flowControl } = request;
+  const server = flowControl ? { ...context.server, services: { ...context.server.services, waitExternal: flowControl.waitExternal } } : context.server;
   const { kinds } = options.services;
   const [head, ...rest] = parsed.type === "other" ? parsed.parts : ["apis", parsed.path.group, parsed.path.version];
   const [group = "", version = ""] = rest;
   const served = kinds.hasVersion(group, version);
   if (!served && head === "apis" && rest.length === 2 && options.aggregator.has(group, version)) {
     const forward = (): Promise<void> => options.aggregator.serve(group, version, { request, reply, user, open: server.streams });
-    return visit ? visit.outside(forward) : forward();
+    return flowControl ? flowControl.waitExternal(forward) : forward();
   }
   if (parsed.type === "other") return options.nonResource({ pathname, parts: parsed.parts, query, request, reply, user, open: server.streams });
   const { resource } = parsed.path;
@@ -256,7 +269,7 @@ async function routeRequest(context: ServerContext, { user, pathname, query, par
     return plainNotFound(reply);
   }
   if (!kinds.hasOwn(group) && !isCustomPath(kinds, parsed.path, request.method)) return plainNotFound(reply);
-  // upstream routes HEAD and OPTIONS only to what is behind a proxy
+  // upstream routes HEAD and OPTIONS only for the proxy subresource
   const methods = parsed.path.subresource === "proxy" ? METHODS : RESOURCE_METHODS;
   if (served && kinds.hasOwn(group) && !methods.includes(request.method)) throw methodNotSupported();
   const { faults, replicas } = options;
@@ -264,18 +277,21 @@ async function routeRequest(context: ServerContext, { user, pathname, query, par
   const run = (dispatchServices: DispatchServices): Promise<void> => {
     if (!replicas || !isExpensiveWrite(request, () => findStoredEntry(options.services, parsed.path))) return dispatch(dispatchServices, apiRequest);
     const forward = (): Promise<void> => replicas.serve(request, reply, user, query);
-    return visit ? visit.outside(forward) : forward();
+    return flowControl ? flowControl.waitExternal(forward) : forward();
   };
   return faults?.isEmpty === false ? serveWithFaults(faults, server, apiRequest, run) : run(server);
 }
 
-/** What a path names, as it is stored. */
+/** The stored entry of the object that a path names. */
 function findStoredEntry({ kinds, store }: Services, { group, version, resource, namespace, name }: ResourcePath): KeyValue | undefined {
   const kind = name ? kinds.find(group, version, resource) : undefined;
   return kind && store.get(storageKey(kind, namespace, name));
 }
 
-/** Behind the handler of custom resources there is nothing that would know of a kind, or say so. Source: customresource_handler.go ServeHTTP. */
+/**
+ * Whether a custom kind serves this path. Upstream responds to other paths with a plain 404, not a Status. Source:
+ * customresource_handler.go ServeHTTP.
+ */
 function isCustomPath(kinds: KindCatalogue, { group, version, resource, name, namespace }: ResourcePath, method: string): boolean {
   const kind = kinds.find(group, version, resource);
   return kind !== undefined && (kind.namespaced ? namespace !== "" || (["GET", "HEAD"].includes(method) && name === "") : namespace === "");
@@ -283,9 +299,9 @@ function isCustomPath(kinds: KindCatalogue, { group, version, resource, name, na
 
 async function sendError(options: AppOptions, error: unknown, request: FastifyRequest, reply: FastifyReply): Promise<void> {
   if (error instanceof TooManyRequests) return sendTooManyRequests(reply, error);
-  const known = error instanceof ApiError ? error : translateStorageError(error);
-  if (!known) options.onInternalError?.(error, request);
-  const { status, headers } = known ?? internalError((error as Error).message);
+  const apiError = error instanceof ApiError ? error : translateStorageError(error);
+  if (!apiError) options.onInternalError?.(error, request);
+  const { status, headers } = apiError ?? internalError((error as Error).message);
   if (reply.raw.headersSent) {
     reply.raw.destroy();
     return;
@@ -293,11 +309,11 @@ async function sendError(options: AppOptions, error: unknown, request: FastifyRe
   await sendStatus(reply, status as Status, tryNegotiate(request), headers);
 }
 
-/** A refusal of the store, in the API's words. Source: etcd api/v3rpc/rpctypes ErrNoSpace. */
+/** Converts a storage error to the API error that etcd would cause. Source: etcd api/v3rpc/rpctypes ErrNoSpace. */
 const translateStorageError = (error: unknown): ApiError | undefined =>
   error instanceof StorageError && error.code === "full" ? bareError("etcdserver: mvcc: database space exceeded") : undefined;
 
-/** How the client reads an error; undefined where it accepts nothing we have. */
+/** The media type for an error response, or undefined if the client accepts none that is supported. */
 function tryNegotiate(request: FastifyRequest): NegotiatedMediaType | undefined {
   try {
     return negotiate(request.headers.accept, { transforms: false, routed: false });

@@ -41,14 +41,14 @@ export function startAudit(auditLog: Pick<AuditBroadcaster, "record">, auditID: 
     requestURI: url,
     userAgent: agent.length > MAX_USER_AGENT_LENGTH ? `${agent.slice(0, MAX_USER_AGENT_LENGTH)}...TRUNCATED` : agent,
     sourceIPs: sourceIPs(raw),
-    about: (user) => about(user, method, url),
+    getAttributes: (user) => getAuditAttributes(user, method, url),
   };
   const recording = auditLog.record(auditRequest);
   auditResponse(reply.raw, recording);
   return recording;
 }
 
-function about(user: UserInfo | undefined, method: string, url: string): ReturnType<AuditRequest["about"]> {
+function getAuditAttributes(user: UserInfo | undefined, method: string, url: string): ReturnType<AuditRequest["getAttributes"]> {
   const at = url.indexOf("?");
   const pathname = at < 0 ? url : url.slice(0, at);
   const parsed = parsePath(pathname);
@@ -98,7 +98,7 @@ function sourceIPs({ headers, socket }: IncomingMessage): string[] {
 
 /** Tells the audit log the object in a request's body, with its defaults. Source: audit.LogRequestObject. */
 export function auditObject(request: FastifyRequest, kind: Kind, object: KubeObject): KubeObject {
-  request.audit?.brings(object.metadata, () => {
+  request.audit?.logRequestObject(object.metadata, () => {
     const given = copyToEdit(object);
     kind.defaults?.(given);
     const shown = canonicalize({ ...kind, schema: schemaOfKind(kind.group, kind.version, kind.kind) ?? kind.schema }, given);
@@ -111,13 +111,13 @@ const INTERNAL_OPTIONS = { kind: "DeleteOptions", apiVersion: "meta.k8s.io/__int
 
 /** Tells the audit log the options in the body of a DELETE, which upstream reads into its internal type. */
 export function auditOptions<T extends object | undefined>(request: FastifyRequest, options: T): T {
-  if (options) request.audit?.brings(undefined, () => goJson({ ...INTERNAL_OPTIONS, ...options, ...INTERNAL_OPTIONS }));
+  if (options) request.audit?.logRequestObject(undefined, () => goJson({ ...INTERNAL_OPTIONS, ...options, ...INTERNAL_OPTIONS }));
   return options;
 }
 
 /** Tells the audit log a patch, as it came if it is JSON. Upstream loses the whole event of any other patch; here YAML is told as JSON. */
 export function auditPatch(request: FastifyRequest, read: unknown): void {
-  request.audit?.brings(undefined, () => {
+  request.audit?.logRequestObject(undefined, () => {
     const text = (request.body as Buffer | undefined)?.toString("utf8") ?? "";
     try {
       JSON.parse(text);

@@ -43,8 +43,8 @@ export async function serveWithFaults(
   if (fault.delay !== undefined) {
     const { delay } = fault;
     const wait = (): Promise<boolean> => pause(server.clock, parseDelay(delay), reply);
-    const { outside } = server.services;
-    if (!(await (outside ? outside(wait) : wait()))) return void reply.hijack();
+    const { waitExternal } = server.services;
+    if (!(await (waitExternal ? waitExternal(wait) : wait()))) return void reply.hijack();
   }
   if (fault.error !== undefined) return sendFaultError(fault, about, reply);
   if (fault.reset) {

@@ -63,7 +63,7 @@ export interface NonResourceOptions {
   readonly control?: ControlRoutes;
   /** Further metrics of this process as Prometheus' text, which /metrics adds to the server's own. */
   readonly metrics?: () => string;
-  readonly counts: ServerMetrics;
+  readonly serverMetrics: ServerMetrics;
 }
 
 /** The handler of one server. */
@@ -105,7 +105,7 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
         if (parts.length > 1) return plainNotFound(reply);
         reply
           .header("content-type", "text/plain; version=0.0.4; charset=utf-8; escaping=underscores")
-          .send(options.counts.text(options.flows) + (options.metrics?.() ?? ""));
+          .send(options.serverMetrics.text(options.flows) + (options.metrics?.() ?? ""));
         return;
       case "debug":
         return second === "api_priority_and_fairness" ? serveFlowControlDump(options.flows, call) : pprof(call);
@@ -197,7 +197,11 @@ async function discoverAggregated(aggregator: Aggregator, kinds: KindCatalogue, 
 /**
  * The ETag is the hash of the JSON that Go would write, for every form of the answer. Source: apiserver pkg/endpoints/discovery/aggregated ServeHTTPWithETag.
  */
-async function sendAggregated({ request, reply }: NonResourceRequest, document: ReturnType<typeof aggregateDiscovery>, accepted: NegotiatedMediaType): Promise<void> {
+async function sendAggregated(
+  { request, reply }: NonResourceRequest,
+  document: ReturnType<typeof aggregateDiscovery>,
+  accepted: NegotiatedMediaType,
+): Promise<void> {
   const { metadata, items } = document;
   const etag = `"${createHash("sha512").update(goJson({ metadata, items })).digest("hex").toUpperCase()}"`;
   reply.header("etag", etag).header("vary", "Accept").header("cache-control", "public");

@@ -34,10 +34,10 @@ export function openApiHandler(kinds: KindCatalogue, aggregator?: Pick<Aggregato
     const [, version] = call.parts;
     const { pathname, reply } = call;
     if (version === "v2" ? pathname !== "/openapi/v2" : version !== "v3") return plainNotFound(reply);
-    const [{ createOpenApiDocuments: documentsOf }, { serveIndex, serveV2, serveV3 }] = await Promise.all([import("./openapi/documents.js"), import("./openapi/serve.js")]);
+    const [{ createOpenApiDocuments }, { serveIndex, serveV2, serveV3 }] = await Promise.all([import("./openapi/documents.js"), import("./openapi/serve.js")]);
     const others = await Promise.all(aggregator?.described() ?? []);
     if (known?.kinds !== kinds.all) {
-      const documents = documentsByKinds.get(kinds.all) ?? documentsOf(kinds.all, { before: known?.documents, release: kinds.release });
+      const documents = documentsByKinds.get(kinds.all) ?? createOpenApiDocuments(kinds.all, { before: known?.documents, release: kinds.release });
       documentsByKinds.set(kinds.all, documents);
       known = { kinds: kinds.all, documents };
     }

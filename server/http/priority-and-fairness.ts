@@ -10,8 +10,8 @@ import type { ParsedPath } from "./request-info.js";
 
 declare module "fastify" {
   interface FastifyRequest {
-    /** The request's visit at its priority level; undefined when it is not limited. */
-    visit: PrioritizedRequest | undefined;
+    /** The request's state at its priority level; undefined when it is not limited. */
+    flowControl: PrioritizedRequest | undefined;
   }
 }
 
@@ -59,8 +59,8 @@ class PrioritizedRequest {
     return this.seat;
   }
 
-  /** See `Services.outside`. */
-  readonly outside: NonNullable<Services["outside"]> = async (wait) => {
+  /** See `Services.waitExternal`. */
+  readonly waitExternal: NonNullable<Services["waitExternal"]> = async (wait) => {
     const began = performance.now();
     try {
       await this.acquireSeat();
@@ -80,23 +80,28 @@ class PrioritizedRequest {
 
   private details(): string[] {
     const { pathname, parsed } = this.apiRequest;
-    const getAttributes = this.getAttributes();
-    if (isNonResourceRequest(getAttributes) || parsed.type === "other") return [this.user.name, getAttributes.verb, pathname, "", "", "", "", ""];
+    const attributes = this.getAttributes();
+    if (isNonResourceRequest(attributes) || parsed.type === "other") return [this.user.name, attributes.verb, pathname, "", "", "", "", ""];
     const { group, version } = parsed.path;
-    const { verb, namespace, name, resource, subresource } = getAttributes;
+    const { verb, namespace, name, resource, subresource } = attributes;
     return [this.user.name, verb, pathname, namespace, name, group ? `${group}/${version}` : version, resource, subresource];
   }
 
   private get flow(): RequestFlow {
     const { name, method } = this.schema;
-    const getAttributes = method === "ByNamespace" ? this.getAttributes() : undefined;
-    const namespace = getAttributes && "namespace" in getAttributes ? getAttributes.namespace : "";
+    const attributes = method === "ByNamespace" ? this.getAttributes() : undefined;
+    const namespace = attributes && "namespace" in attributes ? attributes.namespace : "";
     return { schema: name, distinguisher: method === "ByUser" ? this.user.name : namespace, details: () => this.details() };
   }
 }
 
 /** Finds the priority level of a request. Returns a promise if all seats of the level are taken. */
-export function applyFlowControl(flows: FlowControl, user: UserInfo, getAttributes: () => AuthorizationAttributes, apiRequest: ApiRequest): Promise<FlowSeat> | undefined {
+export function applyFlowControl(
+  flows: FlowControl,
+  user: UserInfo,
+  getAttributes: () => AuthorizationAttributes,
+  apiRequest: ApiRequest,
+): Promise<FlowSeat> | undefined {
   const { request, reply, pathname, parsed } = apiRequest;
   if (isLongRunning(parsed, pathname)) return undefined;
   const schema = flows.classify(user, getAttributes);
@@ -104,9 +109,9 @@ export function applyFlowControl(flows: FlowControl, user: UserInfo, getAttribut
   const level = flows.getLevel(schema.level);
   level.pass(schema.name);
   if (level.isExempt) return undefined;
-  const visit = new PrioritizedRequest(schema, level, user, getAttributes, apiRequest);
-  request.visit = visit;
-  return level.isFree ? undefined : visit.acquireSeat();
+  const flowControl = new PrioritizedRequest(schema, level, user, getAttributes, apiRequest);
+  request.flowControl = flowControl;
+  return level.isFree ? undefined : flowControl.acquireSeat();
 }
 
 export function sendTooManyRequests(reply: FastifyReply, { message, retryAfter }: TooManyRequests): void {

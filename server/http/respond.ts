@@ -54,7 +54,7 @@ function isPrettyPrint({ url, headers }: FastifyRequest): boolean {
 }
 
 async function send(reply: FastifyReply, code: number, accepted: NegotiatedMediaType, body: ResponseBody): Promise<void> {
-  reply.request.audit?.answers(body.status, () => body.json().toString("utf8"));
+  reply.request.audit?.logResponseObject(body.status, () => body.json().toString("utf8"));
   const answers = getProtobufEncoder(accepted.mediaType);
   const encoded = answers && body.protobuf(answers instanceof Promise ? await answers : answers);
   const typed = (type: string): FastifyReply => reply.code(code).header("content-type", type + (accepted.parameters ?? ""));
@@ -163,7 +163,7 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
     };
     if (accepted.mediaType === "application/yaml" || (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request))))
       return send(reply, 200, accepted, { json: () => joinList(json()).subarray(0, -1), protobuf: () => undefined });
-    reply.request.audit?.answers(undefined, () => joinList(json()).toString("utf8").trimEnd());
+    reply.request.audit?.logResponseObject(undefined, () => joinList(json()).toString("utf8").trimEnd());
     const answers = await getProtobufEncoder(accepted.mediaType);
     if (answers) await forEachYielding(entries, (entry) => answers.prepareEntry(entry, kind, decodeEntry));
     return sendList(
@@ -199,7 +199,8 @@ export async function sendStatus(
 }
 
 /** Sends an object without a served kind, such as a discovery document. */
-export const sendValue = (reply: FastifyReply, value: object, accepted: NegotiatedMediaType, code = 200): Promise<void> => send(reply, code, accepted, valueBody(value));
+export const sendValue = (reply: FastifyReply, value: object, accepted: NegotiatedMediaType, code = 200): Promise<void> =>
+  send(reply, code, accepted, valueBody(value));
 
 /** Sends indented JSON without negotiation, as upstream does in some places. Source: responsewriters.WriteRawJSON. */
 export function sendRawJson(reply: FastifyReply, value: object, code = 200): void {

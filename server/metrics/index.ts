@@ -38,7 +38,7 @@ export class ServerMetrics {
   }
 
   /** Wraps an authenticator, and counts the requests that it checks. */
-  authenticating(authenticator: Authenticator): Authenticator {
+  instrumentAuthenticator(authenticator: Authenticator): Authenticator {
     // reading a clock takes longer than most requests need here: one of this many is measured, and its time counts for those after it
     let [asked, seconds] = [0, 0];
     const note = (began: number | undefined, user: UserInfo | undefined): UserInfo | undefined => {
@@ -62,8 +62,8 @@ export class ServerMetrics {
     };
   }
 
-  /** Wraps the function that admits requests, and follows each admitted request until it is answered. */
-  admitting(admit: RequestAuthorizer): RequestAuthorizer {
+  /** Counts authorization decisions, and tracks each authorized request until its response is sent. */
+  instrumentAuthorizer(authorize: RequestAuthorizer): RequestAuthorizer {
     return (requestor, asked) => {
       const began = performance.now();
       const entered = (user: UserInfo): UserInfo => {
@@ -77,7 +77,7 @@ export class ServerMetrics {
         throw error;
       };
       try {
-        const user = admit(requestor, asked);
+        const user = authorize(requestor, asked);
         return user instanceof Promise ? user.then(entered, refused) : entered(user);
       } catch (error) {
         return refused(error);

@@ -97,12 +97,12 @@ export class RequestMetrics {
     };
   }
 
-  private note({ codes, durations, withoutOthers, sizes }: RequestSeries, { visit }: FastifyRequest, reply: FastifyReply, seconds: number): void {
+  private note({ codes, durations, withoutOthers, sizes }: RequestSeries, { flowControl }: FastifyRequest, reply: FastifyReply, seconds: number): void {
     // no headers are sent after a change of the protocol, or when the client has disconnected
     const code = reply.raw.headersSent ? reply.raw.statusCode : 0;
     codes.set(code, (codes.get(code) ?? 0) + 1);
     durations.observe(seconds);
-    withoutOthers?.observe(seconds - (visit?.waitedMs ?? 0) / 1000);
+    withoutOthers?.observe(seconds - (flowControl?.waitedMs ?? 0) / 1000);
     const size = reply.getHeader("content-length");
     // an answer that is generated while it is sent has no length
     if (size !== undefined) sizes?.observe(Number(size));

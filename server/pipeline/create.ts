@@ -12,19 +12,20 @@ import { createReview } from "./review.js";
 import type { VerbResponse, RequestContext, Services, RequestTarget } from "./types.js";
 import { validateResourceVersion } from "./resource-version.js";
 
-/** POST. `given` is decoded and has no defaults yet. */
-export async function create(services: Services, ctx: RequestContext, target: RequestTarget, given: KubeObject): Promise<VerbResponse> {
+/** POST. `input` is decoded and has no defaults yet. */
+export async function create(services: Services, ctx: RequestContext, target: RequestTarget, input: KubeObject): Promise<VerbResponse> {
   const { kind } = target;
   const hook = getResourceHook(services, kind);
-  if (hook?.create) return hook.create(wipeSystemFields(given, target), target, ctx, services);
-  if (hook?.answer) return createReview(services, ctx, target, given, hook.answer);
-  const { name, generateName } = given.metadata;
-  if (!name && generateName) return createWithGeneratedName(services, kind, generateName, (generatedName) => createNamed(services, ctx, target, given, generatedName));
-  return createNamed(services, ctx, target, given, name || (kind.namelessGetsUid ? services.uid() : ""));
+  if (hook?.create) return hook.create(wipeSystemFields(input, target), target, ctx, services);
+  if (hook?.answer) return createReview(services, ctx, target, input, hook.answer);
+  const { name, generateName } = input.metadata;
+  if (!name && generateName)
+    return createWithGeneratedName(services, kind, generateName, (generatedName) => createNamed(services, ctx, target, input, generatedName));
+  return createNamed(services, ctx, target, input, name || (kind.namelessGetsUid ? services.uid() : ""));
 }
 
-/** Creates an object by the name that it has, or that was made for it. */
-async function createNamed(services: Services, ctx: RequestContext, target: RequestTarget, given: KubeObject, name: string): Promise<VerbResponse> {
+/** Creates an object under its own or a generated name. */
+async function createNamed(services: Services, ctx: RequestContext, target: RequestTarget, input: KubeObject, name: string): Promise<VerbResponse> {
   const { kind, namespace } = target;
   let key = storageKey(kind, namespace, name);
   const result = await commit(
@@ -33,16 +34,16 @@ async function createNamed(services: Services, ctx: RequestContext, target: Requ
     kind,
     () => key,
     (current, attempt) => {
-      const object = initializeNewObject(attempt, ctx, target, given);
+      const object = initializeNewObject(attempt, ctx, target, input);
       const attributes = newObjectAttributes(target, object);
       const isMutated = mutateNewObject(attempt, ctx, attributes);
       prepareNewObject(attempt, ctx, target, object, name);
       const decision = validateNewObject(attempt, ctx, attributes, isMutated);
-      // admission may have given it another name: then it is decided on what is there
-      const own = storageKey(kind, namespace, decision.object.metadata.name ?? "");
-      if (own !== key)
+      // if admission renamed the object, decide again against the entry under the new key
+      const admittedKey = storageKey(kind, namespace, decision.object.metadata.name ?? "");
+      if (admittedKey !== key)
         throw new PendingDecision(async () => {
-          key = own;
+          key = admittedKey;
         });
       if (!ctx.dryRun) checkNoResourceVersion(object);
       if (current) throw existsError(kind, decision.object, current);
@@ -52,7 +53,7 @@ async function createNamed(services: Services, ctx: RequestContext, target: Requ
   return result.entry ? entryResponse(201, kind, result.entry) : objectResponse(201, result.object);
 }
 
-/** A text that is no version is passed over. Source: etcd3 store.Create. */
+/** An unparsable resourceVersion is ignored. Source: etcd3 store.Create. */
 function checkNoResourceVersion({ metadata: { resourceVersion = "" } }: KubeObject): void {
   if (validateResourceVersion(resourceVersion) === undefined && Number(resourceVersion) !== 0)
     throw bareError("resourceVersion should not be set on objects to be created");
@@ -60,7 +61,7 @@ function checkNoResourceVersion({ metadata: { resourceVersion = "" } }: KubeObje
 
 function existsError(kind: Kind, object: KubeObject, current: KubeObject): ApiError {
   const error = alreadyExists(resourceName(kind), object.metadata.name ?? "");
-  // also for an object that has a name beside its prefix
+  // also if the object has both a name and a generateName
   if (object.metadata.generateName) return generatedNameConflict(kind, error);
   if (!current.metadata.deletionTimestamp) return error;
   // Source: registry.Store.Create

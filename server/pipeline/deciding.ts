@@ -1,37 +1,38 @@
 /**
- * How a write is decided: on the latest state, in the turn that commits it. A decision that needs an answer from outside, such as a webhook's, ends there. The
- * question is asked between the turns, and the write is decided again on the latest state, with the answer. Source: etcd3 store.GuaranteedUpdate, where
- * admission runs within each attempt.
+ * A write is decided on the latest state, in the event loop turn that commits it. A decision that needs an external
+ * call, such as to a webhook, is abandoned. The call runs between turns, and the write is then decided again on the
+ * latest state, with the result. Source: etcd3 store.GuaranteedUpdate, where admission runs within each attempt.
  */
 import type { WriteDecision, Draft, KeyValue, WriteOutcome } from "../../storage/store.js";
 import { timeout } from "../errors.js";
 import type { DecisionServices, ExternalCall, Services } from "./types.js";
 
-/** What changes all the time may lead to new questions for ever. */
+/** An object that keeps changing could otherwise cause new external calls forever. */
 const MAX_ATTEMPTS = 100;
 
 /**
- * Thrown where a decision must wait for `until`. If that rejects, the request fails with the same error. Only for code that caches its own answers, such as
- * the conversion of custom objects; admission uses `Deciding.answers`. Not an Error, as a stack would be expensive.
+ * Thrown when a decision must wait for `until`. If that rejects, the request fails with the same error. Only for code
+ * that caches its own results, such as the conversion of custom objects; admission uses
+ * `DecisionServices.callExternal`. Not an Error, because capturing a stack is expensive.
  */
 export class PendingDecision {
   constructor(readonly until: () => Promise<unknown>) {}
 }
 
-/** Runs a decision, or a read, anew until it has all the answers that it needs. `outside`: see Services. */
-export async function retryWhilePending<T>(run: () => T | Promise<T>, outside?: Services["outside"]): Promise<T> {
+/** Repeats a decision or a read until it no longer throws `PendingDecision`. For `waitExternal`, see `Services`. */
+export async function retryWhilePending<T>(run: () => T | Promise<T>, waitExternal?: Services["waitExternal"]): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await run();
     } catch (error) {
       if (!(error instanceof PendingDecision)) throw error;
       if (attempt === MAX_ATTEMPTS) throw timeout("request did not complete within requested timeout - context deadline exceeded");
-      await (outside ? outside(error.until) : error.until());
+      await (waitExternal ? waitExternal(error.until) : error.until());
     }
   }
 }
 
-/** Decides a write, as often as it takes, and stores it. `canWait`: see Store. */
+/** Decides a write, retrying as needed, and stores it. For `canWait`, see `Store.write`. */
 export function write(
   services: Services,
   key: () => string,
@@ -39,17 +40,17 @@ export function write(
   canWait = false,
 ): Promise<WriteOutcome> {
   const attempts = new WriteAttempts(services);
-  return retryWhilePending(() => services.store.write(key(), (current, draft) => decide(current, attempts.on(draft)), canWait), services.outside);
+  return retryWhilePending(() => services.store.write(key(), (current, draft) => decide(current, attempts.begin(draft)), canWait), services.waitExternal);
 }
 
-/** Decides something that is not stored. */
+/** Runs a decision on the latest state without storing anything. */
 export async function decideWithoutWrite<T>(services: Services, decide: (services: DecisionServices) => T): Promise<T> {
   let result: T | undefined;
   await write(
     services,
     () => "",
-    (_, deciding) => {
-      result = decide(deciding);
+    (_, attempt) => {
+      result = decide(attempt);
       return { action: "none" };
     },
   );
@@ -59,8 +60,8 @@ export async function decideWithoutWrite<T>(services: Services, decide: (service
 type ExternalResult = { readonly value: unknown } | { readonly error: unknown };
 
 /**
- * The decisions of one write. They have the time, the answers and all that is drawn in common: on the same state they come out the same, so what a webhook has
- * seen is what is stored.
+ * The attempts to decide one write. They share the time, UIDs, random numbers and results of external calls, so the
+ * same state gives the same decision, and the stored object is the one that the webhooks saw.
  */
 class WriteAttempts implements DecisionServices {
   store!: Draft;
@@ -69,7 +70,7 @@ class WriteAttempts implements DecisionServices {
   readonly resources: Services["resources"];
   readonly authenticateToken: Services["authenticateToken"];
   readonly #services: Services;
-  #answers: Map<string, ExternalResult> | undefined;
+  #results: Map<string, ExternalResult> | undefined;
   readonly #uids: string[] = [];
   readonly #randoms: number[] = [];
   #time: number | undefined;
@@ -84,8 +85,8 @@ class WriteAttempts implements DecisionServices {
     this.authenticateToken = services.authenticateToken;
   }
 
-  /** Begins a decision. */
-  on(draft: Draft): this {
+  /** Begins an attempt. */
+  begin(draft: Draft): this {
     this.store = draft;
     this.#nextUid = 0;
     this.#nextRandom = 0;
@@ -112,23 +113,23 @@ class WriteAttempts implements DecisionServices {
     return this.#randoms[this.#nextRandom++] as number;
   }
 
-  answers<T>(calls: readonly ExternalCall<T>[]): T[] {
-    this.#answers ??= new Map();
-    const known = this.#answers;
-    const open = calls.filter(({ text }) => !known.has(text));
-    if (open.length) throw new PendingDecision(() => Promise.all(open.map((call) => runExternalCall(call, known))));
+  callExternal<T>(calls: readonly ExternalCall<T>[]): T[] {
+    this.#results ??= new Map();
+    const results = this.#results;
+    const pending = calls.filter(({ text }) => !results.has(text));
+    if (pending.length) throw new PendingDecision(() => Promise.all(pending.map((call) => runExternalCall(call, results))));
     return calls.map(({ text }) => {
-      const answer = known.get(text) as ExternalResult;
-      if ("error" in answer) throw answer.error;
-      return answer.value as T;
+      const result = results.get(text) as ExternalResult;
+      if ("error" in result) throw result.error;
+      return result.value as T;
     });
   }
 }
 
-async function runExternalCall(call: ExternalCall, answers: Map<string, ExternalResult>): Promise<void> {
-  const answer: ExternalResult = await call.ask().then(
+async function runExternalCall(call: ExternalCall, results: Map<string, ExternalResult>): Promise<void> {
+  const result: ExternalResult = await call.run().then(
     (value) => ({ value }),
     (error: unknown) => ({ error }),
   );
-  answers.set(call.text, answer);
+  results.set(call.text, result);
 }

@@ -45,7 +45,7 @@ export function createVersionConverter(services: ReadServices | DecisionServices
       // custom objects can come in any version, and keep all their fields: the caller finds those that do not fit the schema
       if (object.apiVersion === apiVersion) return { type, object };
       const own = { apiVersion: apiVersionOf(kind), kind: kind.kind, ...object };
-      return { type, object: "answers" in services && isConvertedOutside(kind) ? convertInDecision(services, own, form) : { ...own, apiVersion } };
+      return { type, object: "callExternal" in services && isConvertedOutside(kind) ? convertInDecision(services, own, form) : { ...own, apiVersion } };
     },
   };
 }

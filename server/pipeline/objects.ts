@@ -35,8 +35,8 @@ function parseEntry(entry: KeyValue, kind: Kind): KubeObject {
 /** Informers read the entries of a large store in the order of their keys, where neighbours have much in common. */
 const similar = new WeakMap<Kind, IncrementalJsonParser>();
 
-function parsedText({ isOnDisk: isFiled }: KeyValue, content: Buffer | string, kind: Kind): unknown {
-  if (!isFiled || typeof content === "string" || !kind.schema.builtIn) return JSON.parse(content.toString());
+function parsedText({ isOnDisk }: KeyValue, content: Buffer | string, kind: Kind): unknown {
+  if (!isOnDisk || typeof content === "string" || !kind.schema.builtIn) return JSON.parse(content.toString());
   const texts = similar.get(kind) ?? new IncrementalJsonParser();
   similar.set(kind, texts);
   return texts.parse(content);
@@ -98,7 +98,8 @@ export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   if (isAsWritten(entry, kind)) return entry;
   const form = findConverted(entry, kind);
   if (form) return form;
-  if (kind.schema.builtIn) return cacheConverted(entry, { kind, entry: new ServedEntry(entry, toServedVersion(kind, decodeEntry(entry, storedKind(kind))), kind.schema) });
+  if (kind.schema.builtIn)
+    return cacheConverted(entry, { kind, entry: new ServedEntry(entry, toServedVersion(kind, decodeEntry(entry, storedKind(kind))), kind.schema) });
   const stored = readWrittenObject(entry, kind);
   const version = writtenVersion(stored, kind);
   if (version === kind) return cacheConverted(entry, { kind, entry: readWithSchema(entry, kind, stored) });
@@ -173,7 +174,7 @@ export function ensureConverted(entries: readonly KeyValue[], kind: Kind): void 
 }
 
 /** An object in its stored version. */
-export function toStorageVersion(kind: Kind, object: KubeObject, services: Pick<DecisionServices, "answers">): KubeObject {
+export function toStorageVersion(kind: Kind, object: KubeObject, services: Pick<DecisionServices, "callExternal">): KubeObject {
   if (!kind.storedAs) return object;
   const { kind: to, toStored } = kind.storedAs;
   if (!isConvertedOutside(kind)) return canonicalize(to, toStored(object));
@@ -184,7 +185,7 @@ export function toStorageVersion(kind: Kind, object: KubeObject, services: Pick<
 }
 
 /** A stored object in the kind's own version. */
-export function toServedVersion(kind: Kind, stored: KubeObject, services?: Pick<DecisionServices, "answers">): KubeObject {
+export function toServedVersion(kind: Kind, stored: KubeObject, services?: Pick<DecisionServices, "callExternal">): KubeObject {
   if (!kind.storedAs) return stored;
   return services && isConvertedOutside(kind)
     ? coerceConverted(kind, convertInDecision(services, stored, kind))

@@ -34,11 +34,11 @@ function snapshotStore(store: Store): Store {
 
 /** Runs a read when the objects are up to date, and repeats it until all of them are converted. */
 export function read<T>(services: Services, kind: Kind, run: (services: Services) => T, namespace = ""): T | Promise<T> {
-  const late = services.late?.read(kind, namespace);
-  if (late) return late.then(() => run(services));
+  const refresh = services.lazyObjects?.read(kind, namespace);
+  if (refresh) return refresh.then(() => run(services));
   if (!isConvertedOutside(kind)) return run(services);
   const still = { ...services, store: snapshotStore(services.store) };
-  return retryWhilePending(() => run(still), services.outside);
+  return retryWhilePending(() => run(still), services.waitExternal);
 }
 
 /**

@@ -22,7 +22,7 @@ export interface ReadServices {
   readonly admission: Admission;
   readonly resources: ResourceHooks;
   readonly authorizer: Authorizer;
-  /** The user and audiences of a token. May need a webhook: call it within `answers`. */
+  /** The user and audiences of a token. May need a webhook: call it within `callExternal`. */
   readonly authenticateToken: Authenticator["token"];
   /** Milliseconds since the epoch, from the cluster's clock. */
   now(): number;
@@ -42,13 +42,13 @@ export interface LazyObjects {
 /** The data and functions of one cluster that all verbs need. */
 export interface Services extends ReadServices {
   readonly store: Store;
-  readonly late?: LazyObjects;
+  readonly lazyObjects?: LazyObjects;
   /** Throws an ApiError if there is no capacity for a new object with this key. */
   readonly checkCapacity?: (key: string) => void;
   /** Absent: all writes are decided in this thread. */
   readonly replicas?: PipelineReplicas;
   /** Runs a wait for a webhook or another server, within the limits of priority and fairness. Absent: without a limit. */
-  readonly outside?: <T>(wait: () => Promise<T>) => Promise<T>;
+  readonly waitExternal?: <T>(wait: () => Promise<T>) => Promise<T>;
 }
 
 /** A write of a component in this process, in the form of a request. */
@@ -78,16 +78,21 @@ export interface PipelineReplicas {
 /** The same for a decision, with the latest state. Admission, hooks and strategies read everything from here, including the user's rights. */
 export interface DecisionServices extends ReadServices {
   readonly store: Draft;
-  /** The answers to these questions, which are asked at the same time. Without them the decision ends here, and is repeated when they have arrived. */
-  answers<T>(calls: readonly ExternalCall<T>[]): T[];
+  /**
+   * Returns the results of these calls, which run concurrently. If one is missing, the decision is abandoned and
+   * repeated when all have arrived.
+   */
+  callExternal<T>(calls: readonly ExternalCall<T>[]): T[];
 }
 
-/** A question to a webhook or another server. */
+/** A call to a webhook or another server. */
 export interface ExternalCall<T = unknown> {
-  /** Everything that the answer depends on: while a write waits, the state may change, and with it the question. */
+  /**
+   * The cache key. It covers everything that the result depends on, because the state may change while a write waits.
+   */
   readonly text: string;
-  /** Has its own timeout. Its error is thrown where the answer is needed. */
-  ask(): Promise<T>;
+  /** Applies its own timeout. Its error is thrown by `callExternal`. */
+  run(): Promise<T>;
 }
 
 export type FieldValidation = "Strict" | "Warn" | "Ignore";

@@ -62,7 +62,7 @@ export function watch(services: Services, { kind, namespace, selection }: Select
   try {
     const onEvents = (events: readonly StoreEvent[]): void => inOrder(() => deliver(kind, selection, events, sink), order && eventsSize(events));
     const watcher = services.store.watch({ prefix, after, onEvents });
-    const leave = services.late?.watch(kind, namespace);
+    const leave = services.lazyObjects?.watch(kind, namespace);
     return {
       stop() {
         leave?.();

@@ -38,7 +38,7 @@ export async function convertByWebhook(object: KubeObject, to: Kind): Promise<Ku
 }
 
 /** The same for a decision, which ends here when it has no answer yet. */
-export function convertInDecision(services: Pick<DecisionServices, "answers">, object: KubeObject, to: Kind): KubeObject {
+export function convertInDecision(services: Pick<DecisionServices, "callExternal">, object: KubeObject, to: Kind): KubeObject {
   const text = `${apiVersionOf(to)} ${storedText(object)}`;
-  return services.answers([{ text, ask: () => convertByWebhook(object, to) }])[0] as KubeObject;
+  return services.callExternal([{ text, run: () => convertByWebhook(object, to) }])[0] as KubeObject;
 }

@@ -39,7 +39,10 @@ export interface ProxyTransport {
   readonly limitMs?: number;
 }
 
-export const createTransport = (pods: StreamingRuntime, place: ProxyLocation): ProxyTransport => ({ host: formatHost(place), connect: () => dial(pods, place) });
+export const createTransport = (pods: StreamingRuntime, place: ProxyLocation): ProxyTransport => ({
+  host: formatHost(place),
+  connect: () => dial(pods, place),
+});
 
 interface ProxyRequest {
   readonly method: string;
@@ -63,17 +66,17 @@ export interface ProxyExchange {
 }
 
 export function sendProxyRequest(connection: Duplex, { method, target, headers, isPacked }: ProxyRequest): ProxyExchange {
-  const asked = request({ createConnection: () => connection as never, method, path: target, setHost: false, maxHeaderSize: MAX_HEAD_BYTES });
+  const outgoing = request({ createConnection: () => connection as never, method, path: target, setHost: false, maxHeaderSize: MAX_HEAD_BYTES });
   // Go sends no header for keep-alive connections
-  asked.removeHeader("connection");
-  for (const [name, values] of sortHeaders(headers)) asked.setHeader(name, values.length === 1 ? (values[0] as string) : values);
+  outgoing.removeHeader("connection");
+  for (const [name, values] of sortHeaders(headers)) outgoing.setHeader(name, values.length === 1 ? (values[0] as string) : values);
   // Go adds this header last
-  if (isPacked) asked.setHeader("Accept-Encoding", "gzip");
+  if (isPacked) outgoing.setHeader("Accept-Encoding", "gzip");
   const answer = new Promise<IncomingMessage | UpgradedResponse>((resolve, reject) => {
-    asked.on("response", resolve);
-    asked.on("upgrade", (response, socket, head) => resolve({ response, connection: socket, head }));
-    asked.on("error", reject);
-    asked.on("close", () => reject(Object.assign(new Error("EOF"), { code: "ECONNRESET" })));
+    outgoing.on("response", resolve);
+    outgoing.on("upgrade", (response, socket, head) => resolve({ response, connection: socket, head }));
+    outgoing.on("error", reject);
+    outgoing.on("close", () => reject(Object.assign(new Error("EOF"), { code: "ECONNRESET" })));
   });
-  return { request: asked, answer };
+  return { request: outgoing, answer };
 }

@@ -35,26 +35,26 @@ export class ReplicaChannel {
   }
 
   /** Calls a function and blocks the thread until the result arrives, because a decision is synchronous. */
-  now<N extends OriginMethod>(name: N, ...given: OriginArguments<N>): OriginResult<N> {
+  now<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): OriginResult<N> {
     Atomics.store(this.#signal, 0, 0);
-    this.#port.postMessage({ id: 0, name, given, isNow: true } satisfies ReplicaCall);
+    this.#port.postMessage({ id: 0, name, args, isNow: true } satisfies ReplicaCall);
     Atomics.wait(this.#signal, 0, 0);
     const { value, error } = (receiveMessageOnPort(this.#now) as { message: ReplicaResult }).message;
     if (error) throw deserializeError(error);
     return value as OriginResult<N>;
   }
 
-  ask<N extends OriginMethod>(name: N, ...given: OriginArguments<N>): Promise<OriginResult<N>> {
+  ask<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): Promise<OriginResult<N>> {
     const id = ++this.#last;
     return new Promise((resolve, reject) => {
       this.#open.set(id, { resolve: resolve as PendingReplicaCall["resolve"], reject });
-      this.#port.postMessage({ id, name, given } satisfies ReplicaCall);
+      this.#port.postMessage({ id, name, args } satisfies ReplicaCall);
     });
   }
 
   /** Calls a function without waiting for a result. */
-  tell<N extends OriginMethod>(name: N, ...given: OriginArguments<N>): void {
-    this.#port.postMessage({ id: 0, name, given } satisfies ReplicaCall);
+  tell<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): void {
+    this.#port.postMessage({ id: 0, name, args } satisfies ReplicaCall);
   }
 
   /** Begins to receive the store's events, and requests. */

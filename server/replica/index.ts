@@ -34,10 +34,10 @@ export class ReplicaPool implements PipelineReplicas {
     const { audit, method, url, body } = request;
     const headers = Object.fromEntries(Object.entries(request.headers).filter(([name]) => !STRIPPED_HEADERS.has(name) && !name.startsWith("impersonate-")));
     const answered = await this.#ask({ method, url, headers, body: body as Buffer | undefined, user, audit: audit?.wants }, query);
-    for (const one of answered.told) {
-      if (one.what === "annotate") audit?.annotate(...one.given);
-      else if (one.what === "brings") audit?.brings(one.metadata, () => one.text);
-      else audit?.answers(one.status, () => one.text ?? "");
+    for (const one of answered.auditMessages) {
+      if (one.type === "annotate") audit?.annotate(...one.args);
+      else if (one.type === "logRequestObject") audit?.logRequestObject(one.metadata, () => one.text);
+      else audit?.logResponseObject(one.status, () => one.text ?? "");
     }
     reply.code(answered.code);
     for (const [name, value] of Object.entries(answered.headers)) if (value !== undefined) reply.header(name, value);
@@ -56,8 +56,8 @@ export class ReplicaPool implements PipelineReplicas {
   async write({ method, url, type, body, isWhole, user, userAgent, annotate }: OffloadedWrite): Promise<KubeObject> {
     const headers = { accept: isWhole ? "application/json" : METADATA, "content-type": type, "user-agent": userAgent };
     const asked: ReplicaRequest = { method, url, headers, body: Buffer.from(body), user, trusted: true, audit: annotate && "Metadata" };
-    const { code, body: text, told } = await this.#ask(asked, new URLSearchParams());
-    for (const one of told) if (one.what === "annotate") annotate?.(...(one.given as Parameters<typeof annotate>));
+    const { code, body: text, auditMessages } = await this.#ask(asked, new URLSearchParams());
+    for (const one of auditMessages) if (one.type === "annotate") annotate?.(...(one.args as Parameters<typeof annotate>));
     const answer = JSON.parse(Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString("utf8"));
     if (code >= 400) throw new ApiError(answer);
     return answer;

@@ -99,7 +99,7 @@ export interface ReplicaOrigin {
 export interface ReplicaCall {
   readonly id: number;
   readonly name: keyof ReplicaOrigin;
-  readonly given: readonly unknown[];
+  readonly args: readonly unknown[];
   /** Whether the thread blocks until the result arrives. */
   readonly isNow?: boolean;
 }
@@ -131,15 +131,15 @@ export interface ReplicaRequest {
 
 /** The calls of a request to the audit log, which are repeated in the first server. */
 export type AuditMessage =
-  | { readonly what: "annotate"; readonly given: readonly [key: string, value: string, level?: AuditLevel] }
-  | { readonly what: "brings"; readonly metadata: Parameters<RequestAudit["brings"]>[0]; readonly text: string | undefined }
-  | { readonly what: "answers"; readonly status: Parameters<RequestAudit["answers"]>[0]; readonly text: string | undefined };
+  | { readonly type: "annotate"; readonly args: readonly [key: string, value: string, level?: AuditLevel] }
+  | { readonly type: "logRequestObject"; readonly metadata: Parameters<RequestAudit["logRequestObject"]>[0]; readonly text: string | undefined }
+  | { readonly type: "logResponseObject"; readonly status: Parameters<RequestAudit["logResponseObject"]>[0]; readonly text: string | undefined };
 
 export interface ReplicaResponse {
   readonly code: number;
   readonly headers: OutgoingHttpHeaders;
   readonly body: Uint8Array;
-  readonly told: readonly AuditMessage[];
+  readonly auditMessages: readonly AuditMessage[];
 }
 
 /** The parts of an error in a message. */
@@ -151,7 +151,17 @@ interface ReplicaError {
   readonly fields: object;
 }
 
-const KNOWN = [StorageError, CompactedError, FutureRevisionError, SimulatedServiceError, WebhookConfigError, WebhookError, InvalidCredentialsError, ApiError, Error];
+const KNOWN = [
+  StorageError,
+  CompactedError,
+  FutureRevisionError,
+  SimulatedServiceError,
+  WebhookConfigError,
+  WebhookError,
+  InvalidCredentialsError,
+  ApiError,
+  Error,
+];
 
 export function serializeError(error: unknown): ReplicaError {
   if (!(error instanceof Error)) return { known: KNOWN.length - 1, message: String(error), fields: {} };

@@ -27,7 +27,7 @@ export function createReplicaServer(channel: Pick<ReplicaChannel, "now" | "ask" 
     authenticator: { request: () => undefined, token: (token, audiences) => channel.ask("token", token, audiences) },
     tokens: tokens && { ...tokens, grant: (...terms) => channel.now("grant", ...terms) },
     webhookClient: { post: (...question) => channel.ask("post", ...question), close() {} },
-    admissionCounts: {
+    admissionMetrics: {
       begins: () => true,
       ended: (step, operation, plugins, refused, times) => channel.tell("admitted", step, operation, namesOf(plugins), refused, times),
       webhook: ({ name, isOptional }, ...rest) => channel.tell("asked", { name, isOptional }, ...rest),
@@ -48,14 +48,14 @@ export function createReplicaServer(channel: Pick<ReplicaChannel, "now" | "ask" 
       const response = await inject(
         (made, answer) => {
           // with the original length, not that of the forwarded body
-          const given = body ? { ...headers, "content-length": String(body.length) } : headers;
-          const request = Object.assign(made as unknown as IncomingMessage, { url, headers: given });
+          const args = body ? { ...headers, "content-length": String(body.length) } : headers;
+          const request = Object.assign(made as unknown as IncomingMessage, { url, headers: args });
           sites.set(request, { options, server: { ...site.server, trusted }, authorizeRequest: (requestor) => requestor, closeStreams: site.closeStreams });
           routes.routing(request, answer as never);
         },
         { method: method as "POST", url: "/", payload: body && Buffer.from(body.buffer, body.byteOffset, body.byteLength) },
       );
-      return { code: response.statusCode, headers: response.headers, body: response.rawPayload, told: auditMessages };
+      return { code: response.statusCode, headers: response.headers, body: response.rawPayload, auditMessages };
     },
   };
 }
@@ -69,20 +69,24 @@ const nonResource = async (): Promise<never> => {
 /** Collects the calls of a request to the audit log. */
 function recorder(auditMessages: AuditMessage[], wants: AuditLevel): RequestAudit {
   const tells = (level: AuditLevel): boolean => LEVELS.indexOf(wants) >= LEVELS.indexOf(level);
-  const untold = (): void => {};
+  const ignore = (): void => {};
   return {
     wants,
-    by: untold,
-    as: untold,
-    authorized: untold,
-    started: untold,
-    ended: untold,
-    annotate: (...given) => void auditMessages.push({ what: "annotate", given }),
-    brings(metadata, text) {
+    authenticated: ignore,
+    impersonating: ignore,
+    authorized: ignore,
+    started: ignore,
+    ended: ignore,
+    annotate: (...args) => void auditMessages.push({ type: "annotate", args }),
+    logRequestObject(metadata, text) {
       // other metadata may be long
       const { namespace, name, uid, resourceVersion } = metadata ?? {};
-      auditMessages.push({ what: "brings", metadata: metadata && { namespace, name, uid, resourceVersion }, text: tells("Request") ? text() : undefined });
+      auditMessages.push({
+        type: "logRequestObject",
+        metadata: metadata && { namespace, name, uid, resourceVersion },
+        text: tells("Request") ? text() : undefined,
+      });
     },
-    answers: (status, text) => void auditMessages.push({ what: "answers", status, text: tells("RequestResponse") ? text() : undefined }),
+    logResponseObject: (status, text) => void auditMessages.push({ type: "logResponseObject", status, text: tells("RequestResponse") ? text() : undefined }),
   };
 }

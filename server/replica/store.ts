@@ -5,7 +5,18 @@
 import { decideBatch } from "../../storage/batch.js";
 import { StoredEntry } from "../../storage/entry.js";
 import { ChangeEvent } from "../../storage/event.js";
-import type { DecideWrite, KeyValue, StoreListOptions, ListResult, WriteOutcome, Store, StoreEvent, StoreView, Watcher, WatchOptions } from "../../storage/store.js";
+import type {
+  DecideWrite,
+  KeyValue,
+  StoreListOptions,
+  ListResult,
+  WriteOutcome,
+  Store,
+  StoreEvent,
+  StoreView,
+  Watcher,
+  WatchOptions,
+} from "../../storage/store.js";
 import type { ReplicaChannel } from "./channel.js";
 import { listFingerprint } from "./fingerprint.js";
 import type { ReplicaChange, WatchMessage, ReplicaWrite, SerializedEntry, SerializedEvent } from "./messages.js";
@@ -69,8 +80,8 @@ export class RemoteStore implements Store {
       const seen = new RecordingView(this);
       // a placeholder for the revision; random, so that no text of a user can contain the same number in its place
       const number = 1e14 + Math.floor(Math.random() * 8e14);
-      const { events, outcomes: verdicts } = decideBatch([{ key, decide, resolve() {}, reject() {} }], seen, number);
-      const [verdict] = verdicts;
+      const { events, outcomes } = decideBatch([{ key, decide, resolve() {}, reject() {} }], seen, number);
+      const [verdict] = outcomes;
       if (!verdict || "error" in verdict) throw verdict?.error;
       const { outcome } = verdict;
       if (!outcome.changed) return { ...outcome, revision: 0 };

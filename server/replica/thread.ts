@@ -79,8 +79,8 @@ export class ReplicaThread {
     this.#open = undefined;
   }
 
-  async #perform({ id, name, given, isNow }: ReplicaCall): Promise<void> {
-    const result = await perform(this.#origin, name, given).then(
+  async #perform({ id, name, args, isNow }: ReplicaCall): Promise<void> {
+    const result = await perform(this.#origin, name, args).then(
       (value): ReplicaResult => ({ id, value }),
       (error): ReplicaResult => ({ id, error: serializeError(error) }),
     );
@@ -93,4 +93,4 @@ export class ReplicaThread {
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: the line has typed both sides
-const perform = async (origin: ReplicaOrigin, name: keyof ReplicaOrigin, given: readonly unknown[]): Promise<unknown> => (origin[name] as any)(...given);
+const perform = async (origin: ReplicaOrigin, name: keyof ReplicaOrigin, args: readonly unknown[]): Promise<unknown> => (origin[name] as any)(...args);

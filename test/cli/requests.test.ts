@@ -84,8 +84,8 @@ describe("mockube requests", () => {
     ) as import("node:stream").Readable;
     expect(audience.isEmpty).toBe(false);
     const attributes = { user: { name: "jane", groups: [] }, verb: "get", path: "/version" };
-    const request = audience.record({ auditID: "1", requestURI: "/version", userAgent: "", sourceIPs: [], about: () => ({ attributes, version: "" }) });
-    request.by(attributes.user);
+    const request = audience.record({ auditID: "1", requestURI: "/version", userAgent: "", sourceIPs: [], getAttributes: () => ({ attributes, version: "" }) });
+    request.authenticated(attributes.user);
     request.started(200);
     const [line] = await once(lines, "data");
     expect(JSON.parse(line)).toMatchObject({ requestURI: "/version", user: { username: "jane" }, responseStatus: { code: 200 } });

@@ -24,8 +24,8 @@ function etcdctlEnvFile(url: string, folder: string): string {
  * made again at each start, and accepts only clients with a certificate from it.
  */
 export async function openEtcd(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<EtcdPort> {
-  const { common, store } = plane;
-  const { names, addresses } = serverNames(common.host, common.options.san);
+  const { config, store } = plane;
+  const { names, addresses } = serverNames(config.host, config.options.san);
   const { ca, server } = generateCertificates(names, addresses, Date.now());
   const client = issueClientCertificate(ca, { name: "etcd-client" }, Date.now());
   const folder = path.join(plane.folder, "etcd");
@@ -41,9 +41,9 @@ export async function openEtcd(plane: ControlPlane, port: number, shutdown: Shut
     tls: { ...server, callers: ca.cert },
   });
   shutdown.add(() => etcd.stop());
-  const listener = await listenTcp(common.host, port, (socket) => etcd.enter(socket));
+  const listener = await listenTcp(config.host, port, (socket) => etcd.enter(socket));
   shutdown.add(() => listener.close());
-  url = `https://${urlHost(common.host)}:${listener.port}`;
+  url = `https://${urlHost(config.host)}:${listener.port}`;
   const files = { "ca.crt": ca.cert, "client.crt": client.cert, "client.key": client.key, env: etcdctlEnvFile(url, folder) };
   for (const [name, text] of Object.entries(files)) await writeFileAtomic(path.join(folder, name), text);
   return { port: listener.port, folder };

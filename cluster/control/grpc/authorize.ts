@@ -22,26 +22,26 @@ interface ControlRequest {
  * are not accepted here, because the gRPC library handles TLS.
  */
 export async function runAuthorized<T>(
-  { server, externalAudit: wire }: ControlPlane,
+  { server, externalAudit }: ControlPlane,
   { route, query, headers, address }: ControlRequest,
   run: () => T | Promise<T>,
 ): Promise<T> {
   const [method = "", name = ""] = route.split(" ");
   const [verb, path] = [method.toLowerCase(), `/mockube/${name}`];
   const { authenticator, services } = server;
-  const recording: RequestAudit | undefined = wire.isEmpty
+  const recording: RequestAudit | undefined = externalAudit.isEmpty
     ? undefined
-    : wire.record({
+    : externalAudit.record({
         auditID: randomUUID(),
         requestURI: query.size > 0 ? `${path}?${query}` : path,
         sourceIPs: [address],
         userAgent: headers["user-agent"] ?? "",
-        about: (user) => ({ attributes: { user: user as UserInfo, verb, path }, version: "" }),
+        getAttributes: (user) => ({ attributes: { user: user as UserInfo, verb, path }, version: "" }),
       });
   try {
     const user = await authenticator.request({ headers, socket: new Socket(), note: (key, value) => recording?.annotate(key, value) });
     if (!user) throw unauthorized();
-    recording?.by(user);
+    recording?.authenticated(user);
     const { allowed, reason } = services.authorizer.authorize({ user, verb, path });
     recording?.authorized(allowed, reason);
     if (!allowed) throw forbiddenStatusError({ user, verb, path }, reason);
@@ -49,7 +49,7 @@ export async function runAuthorized<T>(
     recording?.started(200);
     return answer;
   } catch (error) {
-    if (error instanceof ApiError) recording?.answers(error.status, () => JSON.stringify(error.status));
+    if (error instanceof ApiError) recording?.logResponseObject(error.status, () => JSON.stringify(error.status));
     recording?.started(error instanceof ApiError ? error.code : 500);
     throw error;
   }

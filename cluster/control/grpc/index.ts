@@ -53,5 +53,5 @@ const createMethodHandler =
 /** Handles the connections of clients. `serving`: whether the cluster is ready. */
 export function createControlGrpcServer(plane: ControlPlane, serving: () => boolean): { enter(socket: Socket): void; stop(): void } {
   const methods = Object.fromEntries(Object.entries(METHODS).map(([name, method]) => [name, createMethodHandler(plane, method)]));
-  return takeGrpc({ services: [inJson(Control, methods, toGrpcError)], serving, tls: plane.common.tls });
+  return takeGrpc({ services: [inJson(Control, methods, toGrpcError)], serving, tls: plane.config.tls });
 }

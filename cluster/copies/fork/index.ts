@@ -1,7 +1,7 @@
 /**
  * An isolated copy of a running cluster. It shares all immutable data with its origin (`cluster/shared-config.ts`), and has a control plane of its own (`cluster/control-plane.ts`). It
  * listens at once, and its components start when a client writes, waits or looks into a pod, or after a second. They start as those of a cluster that is started again
- * (`cluster/components/start.ts`), and do not repeat what the origin's have said (`goesOn` in their context).
+ * (`cluster/components/start.ts`), and do not repeat what the origin's have said (`isResumed` in their context).
  */
 import type { Server } from "node:http";
 import { type ManualClock, manualClock, systemClock, isManual } from "../../../client/clock/clock.js";
@@ -39,17 +39,17 @@ export interface Fork {
   server(): Promise<Server>;
 }
 
-/** `tenancy`: for a fork that a client makes over HTTP or gRPC. Error: the origin has stopped, or stops meanwhile. */
-export async function createFork(origin: ControlPlane, tenancy?: ForkLease): Promise<Fork> {
-  const { common, childForks: offspring, createControlRoutes } = origin;
+/** `forkLease`: for a fork that a client makes over HTTP or gRPC. Error: the origin has stopped, or stops meanwhile. */
+export async function createFork(origin: ControlPlane, forkLease?: ForkLease): Promise<Fork> {
+  const { config, childForks, createControlRoutes } = origin;
   while (origin.pendingRestore) await origin.pendingRestore;
-  if (offspring.isClosed) throw clusterStoppedError();
+  if (childForks.isClosed) throw clusterStoppedError();
   const shutdown = createShutdownStack();
-  let waking: Promise<void> | undefined;
+  let starting: Promise<void> | undefined;
   let stopping: Promise<void> | undefined;
   const stop = (): Promise<void> => (stopping ??= end());
   // a fork that stops does not start its components any more
-  const wake = (): Promise<void> => (waking ??= stopping ? Promise.resolve() : startForkComponents());
+  const ensureStarted = (): Promise<void> => (starting ??= stopping ? Promise.resolve() : startForkComponents());
   // everything is copied in this turn of the event loop, in which nothing can change
   const store = origin.store.fork();
   shutdown.add(() => store.close());
@@ -66,23 +66,23 @@ export async function createFork(origin: ControlPlane, tenancy?: ForkLease): Pro
       () => url,
     );
   const plane = createControlPlane(
-    common,
-    { store, clock, folder, seed: origin.random.next(), wake, audit, forkLease: tenancy, createControlRoutes },
+    config,
+    { store, clock, folder, seed: origin.random.next(), ensureStarted, audit, forkLease, createControlRoutes },
     shutdown,
   );
-  offspring.add(stop);
-  shutdown.add(() => offspring.delete(stop));
-  const changes = store.watch({ prefix: "", after: store.revision, onEvents: () => void wake() });
+  childForks.add(stop);
+  shutdown.add(() => childForks.delete(stop));
+  const changes = store.watch({ prefix: "", after: store.revision, onEvents: () => void ensureStarted() });
   const open = listenForFork(plane, shutdown).then(async (listener) => {
-    url = adminConnection(common, listener.port).server;
-    if (common.options.control) await listenControlGrpc(plane, 0, () => true, shutdown);
+    url = adminConnection(config, listener.port).server;
+    if (config.options.control) await listenControlGrpc(plane, 0, () => true, shutdown);
     return { ...listener, dnsPort: await openDnsPort(plane, shutdown) };
   });
-  const alarm = isStoppedClock(plane.clock) ? undefined : systemClock.setTimeout(wake, AUTO_START_MS);
+  const alarm = isStoppedClock(plane.clock) ? undefined : systemClock.setTimeout(ensureStarted, AUTO_START_MS);
 
   async function startForkComponents(): Promise<void> {
     const { clock, context } = plane;
-    const { log, options } = common;
+    const { log, options } = config;
     changes.stop();
     systemClock.clearTimeout(alarm);
     // callers that wait until the fork is idle also wait for this start
@@ -92,7 +92,7 @@ export async function createFork(origin: ControlPlane, tenancy?: ForkLease): Pro
       const compaction = startCompaction(store, { clock, onError: (error) => log.error({ error: String(error) }, "compaction failed") });
       shutdown.add(() => compaction.stop());
       const { server, client } = plane;
-      await Promise.all([server.start("made"), reconcileApiEndpoints(client, { apiPort: port })]);
+      await Promise.all([server.start({ bootstrap: false }), reconcileApiEndpoints(client, { apiPort: port })]);
       await startComponentsAndDns(plane, options.dnsPort === false ? false : 0, shutdown);
     } catch (error) {
       plane.halted = error as Error;
@@ -107,7 +107,7 @@ export async function createFork(origin: ControlPlane, tenancy?: ForkLease): Pro
     systemClock.clearTimeout(alarm);
     await plane.childForks.end();
     await open.catch(() => {});
-    await waking;
+    await starting;
     await shutdown.unwind();
   }
 
@@ -115,7 +115,7 @@ export async function createFork(origin: ControlPlane, tenancy?: ForkLease): Pro
     const { port, dnsPort, server } = await open;
     if (stopping) throw clusterStoppedError();
     // if the origin has unfinished work, the fork has the same
-    if (origin.context.activity.busy) void wake();
+    if (origin.context.activity.busy) void ensureStarted();
     return { server, cluster: createClusterHandle(plane, { port, dnsPort, made: false, context: undefined, stop, forkCluster }) };
   } catch (error) {
     await stop();

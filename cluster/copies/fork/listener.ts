@@ -18,41 +18,41 @@ interface ForkPort {
  * operating system's.
  */
 export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack): Promise<ForkPort> {
-  const { common, clock, server, forkLease: tenancy } = plane;
+  const { config, clock, server, forkLease } = plane;
   let port = 0;
-  let guest: ReturnType<typeof server.guest> | undefined;
-  const open = async (): ReturnType<typeof server.guest> => {
+  let attached: ReturnType<typeof server.attachedHttp> | undefined;
+  const open = async (): ReturnType<typeof server.attachedHttp> => {
     const ready = (): boolean => true;
-    const made = await server.guest(httpServerOptions(plane, () => port, ready));
-    if (isSkipping(clock)) clock.guests.observe(made.server, ready);
+    const made = await server.attachedHttp(httpServerOptions(plane, () => port, ready));
+    if (isSkipping(clock)) clock.clientTracker.observe(made.server, ready);
     routeForkRequests(made.server, plane);
     // an open connection keeps the fork alive, even if the client is silent for long
-    if (tenancy) made.server.keepAliveTimeout = 0;
+    if (forkLease) made.server.keepAliveTimeout = 0;
     return made;
   };
-  const guestServer = async (): Promise<Server> => {
-    guest ??= open();
-    return (await guest).server;
+  const getServer = async (): Promise<Server> => {
+    attached ??= open();
+    return (await attached).server;
   };
   const enter = async (socket: Socket): Promise<void> => {
-    if (tenancy) socket.once("close", tenancy.hold());
-    common.entrance().accept(socket, await guestServer());
+    if (forkLease) socket.once("close", forkLease.hold());
+    config.tlsTerminator().accept(socket, await getServer());
   };
-  const listener = await common.ports.take(() => listenTcp(common.host, 0, enter));
+  const listener = await config.ports.take(() => listenTcp(config.host, 0, enter));
   port = listener.port;
-  plane.apiListener = { port, enter: async (connection) => common.entrance().acceptInProcess(connection, await guestServer()) };
+  plane.apiListener = { port, enter: async (connection) => config.tlsTerminator().acceptInProcess(connection, await getServer()) };
   shutdown.add(() => listener.close());
-  shutdown.add(async () => (await guest)?.closeStreams());
-  return { port, server: guestServer };
+  shutdown.add(async () => (await attached)?.closeStreams());
+  return { port, server: getServer };
 }
 
 /** Opens a DNS port for a fork whose DNS has not started: the first query starts it. Undefined if DNS is off. */
 export async function openDnsPort(plane: ControlPlane, shutdown: ShutdownStack): Promise<number | undefined> {
-  const { host, options } = plane.common;
+  const { host, options } = plane.config;
   if (options.dnsPort === false) return undefined;
   const { listen } = await import("../../../dns/responder.js");
   const sockets = await listen(host, 0, async (...query) => {
-    await plane.wake?.();
+    await plane.ensureStarted?.();
     return plane.dns?.exchange(...query);
   });
   shutdown.add(() => sockets.stop());

@@ -39,7 +39,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
   // removes what a killed process has left
   const tidied = names()
     .then((there) => Promise.all(there.filter((name) => name.startsWith(PARTIAL)).map((name) => rm(path.join(folder, name), { recursive: true }))))
-    .catch((error) => plane.common.log.warn({ error: String(error) }, "what is left of a snapshot cannot be removed"));
+    .catch((error) => plane.config.log.warn({ error: String(error) }, "what is left of a snapshot cannot be removed"));
 
   return {
     async list() {

@@ -15,9 +15,9 @@ export const restore = (plane: ControlPlane, snapshot: Snapshot): Promise<void> 
 
 async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promise<void> {
   if (!snapshot?.store) throw new TypeError("restore takes what snapshot() of the same cluster gave");
-  const { folder, store, context, common, childForks: offspring } = plane;
+  const { folder, store, context, config, childForks } = plane;
   await context.activity.idle();
-  if (offspring.isClosed) throw clusterStoppedError();
+  if (childForks.isClosed) throw clusterStoppedError();
   if (plane.halted) throw plane.halted;
   try {
     await replaceState(plane, snapshot, stageFiles(folder, snapshot.folder));
@@ -25,20 +25,20 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promi
     throw plane.halted ?? Object.assign(bareError(`the snapshot was not restored, and nothing has changed: ${(error as Error).message}`), { cause: error });
   } finally {
     // In a halted cluster, the staging folder may have the only copy of some files. The folder of a stopped one may belong to the next process.
-    if (!plane.halted && !offspring.isClosed)
-      await removeStaging(folder, store).catch((error) => common.log.warn({ error: String(error) }, "the staging folder of a restore was not removed"));
+    if (!plane.halted && !childForks.isClosed)
+      await removeStaging(folder, store).catch((error) => config.log.warn({ error: String(error) }, "the staging folder of a restore was not removed"));
   }
   await context.activity.idle();
 }
 
 /** Stops the controllers and the kubelets, replaces files and objects, and starts them again. */
 async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, files: StagedFiles): Promise<void> {
-  const { store, server, childForks: offspring } = plane;
+  const { store, server, childForks } = plane;
   const done = createDeferred();
   plane.pendingRestore = done.promise;
   try {
     await plane.componentShutdown?.unwind();
-    if (offspring.isClosed) throw clusterStoppedError();
+    if (childForks.isClosed) throw clusterStoppedError();
     files.swap();
     await store.write(files.commitKey, (_current, draft) => {
       for (const [key, decision] of diffObjects({ store: draft, kinds: server.services.kinds.stored }, snapshot)) draft.alsoWrite(key, () => decision);

@@ -28,7 +28,7 @@ const listen = (server: Server, port: number): Promise<number> =>
 
 /** Error: the operating system's. */
 export async function openIngress(plane: ControlPlane, { port, tlsPort }: IngressSettings, shutdown: ShutdownStack): Promise<IngressPorts> {
-  const { informers, pods, client, context, common } = plane;
+  const { informers, pods, client, context, config } = plane;
   await ensureIngressClass(client);
   const known = watchIngresses(informers);
   shutdown.add(startIngressStatusUpdater(context, known));
@@ -66,7 +66,7 @@ export async function openIngress(plane: ControlPlane, { port, tlsPort }: Ingres
     return cert?.length && key?.length ? createSecureContext({ cert, key }) : undefined;
   };
   if (tlsPort !== undefined) {
-    const { cert, key } = common.credentials.certificates.server;
+    const { cert, key } = config.credentials.certificates.server;
     const SNICallback = (host: string, done: (error: Error | null, context?: SecureContext) => void): void => {
       try {
         done(null, certificateOf(host));

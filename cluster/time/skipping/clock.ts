@@ -6,13 +6,13 @@ import { createClientTracker, type ClientTracker } from "./client-tracker.js";
 /** A clock that follows the machine's, and can leap ahead of it. */
 export interface SkippingClock extends ManualClock {
   /** The clients that may wait for something, or react to a change. */
-  readonly guests: ClientTracker;
+  readonly clientTracker: ClientTracker;
   /** Calls the listener when a timer is set that a client may wait for, and when a client's request begins or ends. */
   onChange(listener: () => void): void;
   stop(): void;
 }
 
-export const isSkipping = (clock: object): clock is SkippingClock => "guests" in clock;
+export const isSkipping = (clock: object): clock is SkippingClock => "clientTracker" in clock;
 
 /** `start` in milliseconds since the epoch. */
 export function skippingClock(start: number): SkippingClock {
@@ -75,7 +75,7 @@ export function skippingClock(start: number): SkippingClock {
     get pending() {
       return timers.pending;
     },
-    guests: createClientTracker(() => changed()),
+    clientTracker: createClientTracker(() => changed()),
     onChange(listener) {
       changed = listener;
     },

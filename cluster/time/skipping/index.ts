@@ -27,7 +27,7 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
   /** The number of leaps since the last request of a client. */
   let leaps = 0;
   let wake = (): void => {};
-  const { guests } = clock;
+  const { clientTracker } = clock;
   const watcher = watchRelevantChanges(store, () => {
     lastChange = performance.now();
   });
@@ -50,9 +50,9 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
   const moment = (): SkipState => ({
     now: performance.now(),
     dueIn: (clock.wanted() ?? Number.POSITIVE_INFINITY) - clock.now(),
-    isAsked: guests.hasPendingRequests,
-    isWatched: guests.hasConnections,
-    lastAsked: guests.lastRequestAt,
+    isAsked: clientTracker.hasPendingRequests,
+    isWatched: clientTracker.hasConnections,
+    lastAsked: clientTracker.lastRequestAt,
     lastChange,
     lastLeap,
     leaps,
@@ -70,7 +70,7 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
       kept = keep?.(to).catch(onError);
       await kept;
       if (stopped) return;
-      leaps = guests.lastRequestAt > lastLeap ? 1 : leaps + 1;
+      leaps = clientTracker.lastRequestAt > lastLeap ? 1 : leaps + 1;
       lastLeap = performance.now();
       await clock.leap(to, rest);
     }

@@ -31,7 +31,7 @@ const tokenReview: ResourceHook = {
   answer(object, _target, _ctx, services) {
     const { token = "", audiences = [] }: Partial<TokenReviewSpec> = object.spec ?? {};
     if (token === "") throw badRequest("token is required for TokenReview in authentication");
-    const [status] = services.answers([{ text: "", ask: () => review(services, token, audiences) }]);
+    const [status] = services.callExternal([{ text: "", run: () => review(services, token, audiences) }]);
     return { ...object, status };
   },
 };

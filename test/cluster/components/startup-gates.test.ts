@@ -8,23 +8,27 @@ describe("a client that looks into a pod while the cluster is never idle", () =>
     const activity = createActivity();
     activity.begin();
     const known = new Set(["seen"]);
-    const { awake } = createStartupGates({ wake: async () => {}, late: isLate ? { acts: async () => {} } : undefined }, activity, (uid) => known.has(uid));
-    const outcome = (uid: string): Promise<string> => Promise.race([awake(uid).then(() => "goes on"), turn().then(() => "waits")]);
-    return { activity, known, awake, outcome };
+    const { waitForComponents } = createStartupGates(
+      { ensureStarted: async () => {}, deferredStart: isLate ? { acceptingWork: async () => {} } : undefined },
+      activity,
+      (uid) => known.has(uid),
+    );
+    const outcome = (uid: string): Promise<string> => Promise.race([waitForComponents(uid).then(() => "goes on"), turn().then(() => "waits")]);
+    return { activity, known, awake: waitForComponents, outcome };
   }
 
   it("waits only for its own pod in a large cluster", async () => {
-    const { known, awake, outcome } = busy(true);
+    const { known, awake: waitForComponents, outcome } = busy(true);
     expect([await outcome("seen"), await outcome("unseen")]).toEqual(["goes on", "waits"]);
-    const waiting = awake("unseen");
+    const waiting = waitForComponents("unseen");
     known.add("unseen");
     await waiting;
   });
 
   it("waits until a fork has come to rest", async () => {
-    const { activity, awake, outcome } = busy(false);
+    const { activity, awake: waitForComponents, outcome } = busy(false);
     expect(await outcome("seen")).toBe("waits");
     activity.end();
-    await awake("seen");
+    await waitForComponents("seen");
   });
 });

@@ -12,7 +12,7 @@ it("shows each of several listeners only the annotations of its level", () => {
   };
   const [brief, full] = [listen("Metadata"), listen("Request")];
   const attributes = { user: undefined, verb: "get", path: "/healthz" };
-  const telling = audience.record({ auditID: "1", requestURI: "/healthz", sourceIPs: [], userAgent: "", about: () => ({ attributes, version: "" }) });
+  const telling = audience.record({ auditID: "1", requestURI: "/healthz", sourceIPs: [], userAgent: "", getAttributes: () => ({ attributes, version: "" }) });
   telling.annotate("round", "1");
   telling.annotate("patch", "[]", "Request");
   telling.started(200);

@@ -66,7 +66,7 @@ function asking(answer: (object: KubeObject) => Promise<string>) {
   const asked: KubeObject[] = [];
   const question = (object: KubeObject) => ({
     text: JSON.stringify(object),
-    ask: () => {
+    run: () => {
       asked.push(object);
       return answer(object);
     },
@@ -76,7 +76,7 @@ function asking(answer: (object: KubeObject) => Promise<string>) {
     name: "Asking",
     validate({ object }, _ctx, services: DecisionServices) {
       if (!concerns(object)) return;
-      const [said] = services.answers([question(object)]);
+      const [said] = services.callExternal([question(object)]);
       if (said !== "yes") throw badRequest(`not admitted: ${said}`);
     },
   };
@@ -224,7 +224,7 @@ describe("a decision can wait for somebody outside", () => {
     let n = 0;
     const restless: AdmissionPlugin = {
       name: "Restless",
-      validate: (_attributes, _ctx, services) => void services.answers([{ text: String(n++), ask: async () => "yes" }]),
+      validate: (_attributes, _ctx, services) => void services.callExternal([{ text: String(n++), run: async () => "yes" }]),
     };
     const services: Services = { ...made.services, admission: createAdmissionChain([restless]) };
     expect(await refusal(create(services, made.ctx(), made.target("configmaps"), { metadata: { name: "a" } }))).toMatchObject({ code: 504, reason: "Timeout" });

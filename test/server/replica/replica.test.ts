@@ -165,16 +165,17 @@ describe("an API server over the store of another", () => {
   it("tells what the audit log wants to hear, and no more", async () => {
     const made = await world();
     const replica = replicaOf(made);
-    const told = async (name: string, audit: ReplicaRequest["audit"]) => (await asking(replica, ["POST", MAPS, { metadata: { name } }], { audit })).told;
+    const told = async (name: string, audit: ReplicaRequest["audit"]) =>
+      (await asking(replica, ["POST", MAPS, { metadata: { name } }], { audit })).auditMessages;
     expect(await told("a", undefined)).toEqual([]);
     expect(await told("b", "Metadata")).toMatchObject([
-      { what: "brings", metadata: { name: "b" }, text: undefined },
-      { what: "answers", text: undefined },
+      { type: "logRequestObject", metadata: { name: "b" }, text: undefined },
+      { type: "logResponseObject", text: undefined },
     ]);
-    const [brings, answers] = await told("c", "RequestResponse");
-    expect([brings?.what === "brings" && brings.text, answers?.what === "answers" && JSON.parse(answers.text ?? "").metadata.name]).toEqual([
-      expect.stringContaining('"name":"c"'),
-      "c",
-    ]);
+    const [requestObject, responseObject] = await told("c", "RequestResponse");
+    expect([
+      requestObject?.type === "logRequestObject" && requestObject.text,
+      responseObject?.type === "logResponseObject" && JSON.parse(responseObject.text ?? "").metadata.name,
+    ]).toEqual([expect.stringContaining('"name":"c"'), "c"]);
   });
 });

@@ -11,10 +11,16 @@ const MAX_PODS = 3000;
 const MAX_MS = 1000;
 
 /** Warnings about existing pods that a standard forbids. The number of pods and the time for the check are limited. */
-export function evaluatePodsInNamespace(rules: PodSecurityRules, namespace: string, standard: Standard, { deadline: patience }: RequestContext, services: DecisionServices): string[] {
+export function evaluatePodsInNamespace(
+  rules: PodSecurityRules,
+  namespace: string,
+  standard: Standard,
+  { deadline }: RequestContext,
+  services: DecisionServices,
+): string[] {
   const began = performance.now();
   // at most half of the time that the client still waits
-  const limit = Math.min(MAX_MS, patience ? (patience.until - began) / 2 : MAX_MS);
+  const limit = Math.min(MAX_MS, deadline ? (deadline.until - began) / 2 : MAX_MS);
   const named = new Map<string, string[]>();
   let checked = 0;
   const goesOn = (share: number): boolean => checked < MAX_PODS && performance.now() - began < limit * share;

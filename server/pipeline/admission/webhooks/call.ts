@@ -85,7 +85,7 @@ export function checkDryRun({ name, webhook }: WebhookAccessor, { dryRun }: Requ
 }
 
 /** `round` is for mutating webhooks, which are asked twice on purpose. */
-export function ask(
+export function callWebhook(
   hook: WebhookAccessor,
   asked: AdmissionQuestion,
   ctx: RequestContext,
@@ -115,7 +115,7 @@ export function ask(
   };
   return {
     text: `${hook.uid} ${round ?? 0} ${JSON.stringify(clientConfig)} ${question}`,
-    async ask() {
+    async run() {
       const began = performance.now();
       const outcome = await answer();
       counts?.webhook(hook, mutating, asked.operation, outcome, performance.now() - began);
@@ -125,14 +125,14 @@ export function ask(
 }
 
 /** Asks for an answer within so many seconds. The client may not wait so long. */
-async function withDeadline<T>({ deadline: patience }: RequestContext, seconds: number, ask: (seconds: number) => Promise<T>): Promise<T> {
-  const left = patience ? patience.until - performance.now() : Number.POSITIVE_INFINITY;
-  if (!patience || left >= seconds * 1000) return ask(seconds);
+async function withDeadline<T>({ deadline }: RequestContext, seconds: number, send: (seconds: number) => Promise<T>): Promise<T> {
+  const left = deadline ? deadline.until - performance.now() : Number.POSITIVE_INFINITY;
+  if (!deadline || left >= seconds * 1000) return send(seconds);
   let timer: NodeJS.Timeout | undefined;
   const over = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(patience.over()), left);
+    timer = setTimeout(() => reject(deadline.over()), left);
   });
-  return Promise.race([ask(Math.max(1, Math.ceil(left / 1000))), over]).finally(() => clearTimeout(timer));
+  return Promise.race([send(Math.max(1, Math.ceil(left / 1000))), over]).finally(() => clearTimeout(timer));
 }
 
 async function decodeReview(text: string, version: ReviewVersion): Promise<Reviewed> {

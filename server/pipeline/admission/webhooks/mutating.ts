@@ -7,7 +7,16 @@ import { PendingDecision } from "../../deciding.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import { ReinvocationState } from "../reinvocation.js";
 import type { AdmissionPlugin, ReinvocationContext } from "../types.js";
-import { type WebhookCaller, ask, checkDryRun, failedCallError, WebhookCallError, type WebhookOutcome, createAdmissionRequest, type VersionedAttributes } from "./call.js";
+import {
+  type WebhookCaller,
+  callWebhook,
+  checkDryRun,
+  failedCallError,
+  WebhookCallError,
+  type WebhookOutcome,
+  createAdmissionRequest,
+  type VersionedAttributes,
+} from "./call.js";
 import { matchesConditions } from "./conditions.js";
 import { type WebhookAccessor, createWebhookSource } from "./accessors.js";
 import { type WebhookRequest, toNonExemptRequest, matchWebhook } from "./matching.js";
@@ -71,7 +80,8 @@ class WebhookDispatch {
     if (this.rounds.isReinvoke && !memory.shouldReinvoke(hook.uid)) return;
     const shown = this.changing.as(type);
     const place = annotationKeySuffix(round, index);
-    const noteMutation = (mutated: boolean): void => addAuditAnnotation(ctx, MUTATION + place, goJson({ configuration: hook.configuration, webhook: hook.name, mutated }));
+    const noteMutation = (mutated: boolean): void =>
+      addAuditAnnotation(ctx, MUTATION + place, goJson({ configuration: hook.configuration, webhook: hook.name, mutated }));
     try {
       const isChanged = this.call(hook, form, shown, place);
       noteMutation(isChanged);
@@ -94,7 +104,9 @@ class WebhookDispatch {
   private call(hook: WebhookAccessor, form: Kind, shown: VersionedAttributes, place: string): boolean {
     const { ctx } = this;
     checkDryRun(hook, ctx);
-    const [outcome] = this.services.answers([ask(hook, createAdmissionRequest(this.asked, ctx, form, shown), ctx, this.caller, this.round)]) as [WebhookOutcome];
+    const [outcome] = this.services.callExternal([callWebhook(hook, createAdmissionRequest(this.asked, ctx, form, shown), ctx, this.caller, this.round)]) as [
+      WebhookOutcome,
+    ];
     if ("failure" in outcome) throw new WebhookCallError(outcome.failure, outcome.warning);
     const { verdict } = outcome;
     addWebhookAnnotations(ctx, hook.name, verdict.auditAnnotations);

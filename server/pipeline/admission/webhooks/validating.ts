@@ -4,7 +4,15 @@ import type { Store } from "../../../../storage/store.js";
 import type { ApiError } from "../../../errors.js";
 import type { RequestContext } from "../../types.js";
 import type { AdmissionPlugin } from "../types.js";
-import { type WebhookCaller, ask, checkDryRun, failedCallError, type WebhookOutcome, createAdmissionRequest, type VersionedAttributes } from "./call.js";
+import {
+  type WebhookCaller,
+  callWebhook,
+  checkDryRun,
+  failedCallError,
+  type WebhookOutcome,
+  createAdmissionRequest,
+  type VersionedAttributes,
+} from "./call.js";
 import { matchesConditions } from "./conditions.js";
 import { type WebhookAccessor, createWebhookSource } from "./accessors.js";
 import { toNonExemptRequest, matchWebhook } from "./matching.js";
@@ -37,7 +45,7 @@ export function validatingWebhooks(store: Store, caller: WebhookCaller): Admissi
       });
       if (concerned.length === 0) return;
       for (const { hook } of concerned) checkDryRun(hook, ctx);
-      const outcomes = services.answers(concerned.map(({ hook, question }) => ask(hook, question, ctx, caller)));
+      const outcomes = services.callExternal(concerned.map(({ hook, question }) => callWebhook(hook, question, ctx, caller)));
       const refusals = outcomes.map((outcome, i) => outcomeToError(concerned[i]?.hook as WebhookAccessor, outcome, i, ctx));
       for (const refusal of refusals) if (refusal) throw refusal;
     },
