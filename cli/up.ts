@@ -17,7 +17,7 @@ import { UserError } from "../client/user-error.js";
 import { addClusterFlags, addDnsFlags, type ClusterFlags, DEFAULT_STATE, type DnsFlags, dnsSettings, host, hosts, names, number } from "./flags.js";
 import { SHORTEST_STOP_MS } from "../cluster/options/index.js";
 import { makeFolder, removeEmpty } from "../cluster/state/make-folder.js";
-import { giveBackWhenIdle, restrainHeap } from "./idle.js";
+import { giveBackWhenIdle, restrainHeap } from "../cluster/gc-tuning.js";
 import { ignoredByOld, ignoredInMemory } from "./ignored-flags.js";
 import { programsOf } from "./images.js";
 import { createLog, LEVELS } from "./log.js";

@@ -4,7 +4,7 @@ import path from "node:path";
 import type { ClusterOptions } from "../../cluster/index.js";
 import { readTextFile } from "../../cluster/options/text-file.js";
 import { describeError } from "../../client/user-error.js";
-import { giveBackWhenIdle } from "../idle.js";
+import { giveBackWhenIdle } from "../../cluster/gc-tuning.js";
 import { dim, print, tell, warn } from "../print.js";
 import { untilSignal } from "../signals.js";
 import { spinner } from "../spinner.js";

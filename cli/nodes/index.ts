@@ -5,7 +5,7 @@ import type { NodePool } from "../../cluster/index.js";
 import { IMAGE_MODES, PACES, SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 import { DEFAULT_STATE, number } from "../flags.js";
-import { giveBackWhenIdle } from "../idle.js";
+import { giveBackWhenIdle } from "../../cluster/gc-tuning.js";
 import { addImageFlag, type ImageFlags, programsOf } from "../images.js";
 import { createLog, LEVELS } from "../log.js";
 import { dim, print, tell } from "../print.js";

@@ -22,7 +22,7 @@ export interface BenchServer {
 const LOOK_MS = 4;
 /** A state folder with the largest cluster takes this long on a slow machine. */
 const START_LIMIT_MS = 120_000;
-/** How long an idle server takes to give unused memory back, in milliseconds (cli/idle.ts). */
+/** How long an idle server takes to give unused memory back, in milliseconds (cluster/gc-tuning.ts). */
 export const REST_MS = 21_000;
 
 /**

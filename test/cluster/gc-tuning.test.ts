@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { giveBack, heapGrowth, idleRule, type IdleSample } from "../../cli/idle.js";
+import { giveBack, heapGrowth, idleRule, type IdleSample } from "../../cluster/gc-tuning.js";
 
 const MB = 1024 * 1024;
 const quiet: IdleSample = { busy: 0.01, total: 90 * MB, live: 50 * MB };
