@@ -73,7 +73,7 @@ describe("sending requests", () => {
       setImmediate(() => stop.abort());
       for (; skipped < 100_000; skipped++) yield request("/a", { creates: false, follows: true });
     }
-    const server = { ask: () => Promise.reject(new Error("refused")) } as unknown as RestTransport;
+    const server = { request: () => Promise.reject(new Error("refused")) } as unknown as RestTransport;
     await play(requests(), { server, report: new LoadReport(), signal: stop.signal });
     expect(skipped).toBeLessThan(100_000);
   });
